@@ -12,17 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.node.Agents.Agent;
 import warren.agent.store.NodeFiles;
-import warren.cluster.node.FastCurves;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
@@ -37,30 +32,9 @@ import warren.control.api.Routes;
 import warren.net.PublicKey;
 
 /// Two whole agents that list dead members: finding each other, and `warren forget`.
-@ExtendWith(FastCurves.class)
 @Tag("scalable")
-class DeadMembersTest {
+class DeadMembersTest extends TwoPermanentNodes {
     private static final int MEMBERS = Integer.getInteger("warren.dead", 150);
-    private final long seed = Long.getLong("warren.seed", 1);
-
-    @TempDir(factory = Agents.InMemory.class)
-    Path directory;
-
-    @AutoClose private Agents agents;
-    private Agent a;
-    private Agent b;
-
-    @BeforeEach
-    void twoPermanentNodes() throws IOException {
-        agents = new Agents(directory, seed);
-        a = agents.init("a");
-        b = agents.join("b", a);
-        pass(20);
-    }
-
-    private void pass(int seconds) {
-        agents.pass(Duration.ofSeconds(seconds));
-    }
 
     /// Adds members that never answer to a stopped agent's records.
     private void addMembers(Agent agent, int count, MemberState state) throws IOException {

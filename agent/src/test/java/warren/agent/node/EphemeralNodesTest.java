@@ -8,19 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.node.Agents.Agent;
-import warren.cluster.node.FastCurves;
 import warren.control.Finding;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -33,31 +28,9 @@ import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
 
 /// Ephemeral nodes beside two permanent ones, as whole agents in virtual time.
-@ExtendWith(FastCurves.class)
-class EphemeralNodesTest {
+class EphemeralNodesTest extends TwoPermanentNodes {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ADDRESS = "10.100.0.77";
-
-    private final long seed = Long.getLong("warren.seed", 1);
-
-    @TempDir(factory = Agents.InMemory.class)
-    Path directory;
-
-    @AutoClose private Agents agents;
-    private Agent a;
-    private Agent b;
-
-    @BeforeEach
-    void twoPermanentNodes() throws IOException {
-        agents = new Agents(directory, seed);
-        a = agents.init("a");
-        b = agents.join("b", a);
-        pass(20);
-    }
-
-    private void pass(int seconds) {
-        agents.pass(Duration.ofSeconds(seconds));
-    }
 
     private Agent runner(Duration timeout) throws IOException {
         Agent runner = agents.joinEphemeral("runner", a, timeout);
@@ -158,6 +131,7 @@ class EphemeralNodesTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberThatWasOffForHoursDoesNotTakeAReusedAddressAway() throws IOException {
         agents.join("c", a);
         Agent runner = runner(Duration.ofMinutes(10));
@@ -178,9 +152,18 @@ class EphemeralNodesTest {
         assertEquals(Map.of("a", "alive", "c", "alive"), b.peerStates(), "seed " + seed);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {600, 4000})
-    void aLaterRecordFromAPartitionDoesNotTakeAReusedAddressAway(int seconds) throws IOException {
+    @Test
+    void aLaterRecordFromAPartitionDoesNotTakeAReusedAddressAway() throws IOException {
+        assertReusedAddressSurvivesPartitionOf(600);
+    }
+
+    @Test
+    @Tag("long")
+    void aLaterRecordDoesNotTakeAReusedAddressAwayOnceTheTombstoneIsGone() throws IOException {
+        assertReusedAddressSurvivesPartitionOf(4000);
+    }
+
+    private void assertReusedAddressSurvivesPartitionOf(int seconds) throws IOException {
         Agent c = agents.join("c", a);
         Agent runner = runner(Duration.ofMinutes(2));
         agents.cutOff(c, runner);
@@ -203,6 +186,7 @@ class EphemeralNodesTest {
     }
 
     @Test
+    @Tag("long")
     void workersReturnAfterThePermanentNodesRotatedDuringALongPartition() throws IOException {
         Agent first = runner(TIMEOUT);
         Agent second = agents.joinEphemeral("second", a, TIMEOUT);
@@ -223,6 +207,7 @@ class EphemeralNodesTest {
     }
 
     @Test
+    @Tag("long")
     void anEvictionLocksOutNodesThatExpiredEarlier() throws IOException {
         Agent runner = runner(TIMEOUT);
         agents.cutOff(runner);

@@ -10,22 +10,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 import warren.agent.node.Agents.Agent;
-import warren.cluster.node.FastCurves;
 import warren.control.api.Routes;
 
 /// Every minute an ephemeral CI runner joins, starts a container on one isolated network and
 /// vanishes. All nodes are whole agents, in virtual time.
-@ExtendWith(FastCurves.class)
 @Tag("long")
 @Tag("scalable")
-class RunnerFleetTest {
+class RunnerFleetTest extends TwoPermanentNodes {
     /// By default, just enough to outlast the first tombstones.
     private static final int RUNNERS = Integer.getInteger("warren.runners", 80);
 
@@ -36,27 +30,6 @@ class RunnerFleetTest {
 
     /// Most of that is the list of dropped members, which ends at 4096 lines.
     private static final int MOST_STATE_BYTES = 200 * 1024;
-
-    private final long seed = Long.getLong("warren.seed", 1);
-
-    @TempDir(factory = Agents.InMemory.class)
-    Path directory;
-
-    @AutoClose private Agents agents;
-    private Agent a;
-    private Agent b;
-
-    @BeforeEach
-    void twoPermanentNodes() throws IOException {
-        agents = new Agents(directory, seed);
-        a = agents.init("a");
-        b = agents.join("b", a);
-        pass(20);
-    }
-
-    private void pass(int seconds) {
-        agents.pass(Duration.ofSeconds(seconds));
-    }
 
     @Test
     void statusStaysHealthyAndStateStaysBounded() throws IOException {

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
+
+/// The fixture of tests that add members to two whole agents, `a` and `b`, in virtual time.
+@ExtendWith(FastCurves.class)
+abstract class TwoPermanentNodes {
+    final long seed = Long.getLong("warren.seed", 1);
+
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    @AutoClose Agents agents;
+    Agent a;
+    Agent b;
+
+    @BeforeEach
+    void twoPermanentNodes() throws IOException {
+        agents = new Agents(directory, seed);
+        a = agents.init("a");
+        b = agents.join("b", a);
+        pass(20);
+    }
+
+    void pass(int seconds) {
+        agents.pass(Duration.ofSeconds(seconds));
+    }
+}
