@@ -230,6 +230,13 @@ public final class NetworkMap {
         return member.isAbsentEphemeral() && !carriesTraffic(member.id());
     }
 
+    /// Stricter than [#hasVanished]: a check of the tunnel must have failed. For decisions that
+    /// would disconnect a node whose tunnel works but has not been checked yet.
+    public boolean hasCertainlyVanished(NodeId node) {
+        Member member = member(node);
+        return member != null && member.isAbsentEphemeral() && tunnelHealth(node).isFailure();
+    }
+
     public TunnelHealth tunnelHealth(NodeId peer) {
         PathSnapshot.Path path = paths.paths().get(peer);
         return path == null ? TunnelHealth.PRESUMED : path.health();

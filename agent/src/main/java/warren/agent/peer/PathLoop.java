@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -209,10 +210,7 @@ public final class PathLoop {
             key.destroy();
         }
         finder.observe(states, host.instant(), host.nanoTime());
-        Map<NodeId, Contact> observed = new HashMap<>();
-        finder.peers().forEach(it -> observed.put(it.id(), it.path().activity().contact()));
-        reportTraffic(observed);
-        contacts = Map.copyOf(observed);
+        publishContacts();
         if (key != null) { // a new device has no peers yet, and the relay must keep its members
             sessionsChanged();
         }
@@ -220,15 +218,18 @@ public final class PathLoop {
         findSoon();
     }
 
-    /// Tells gossip which of the members that it does not hear still have a working tunnel.
-    private void reportTraffic(Map<NodeId, Contact> observed) {
+    /// Also tells gossip which of the members that it does not hear still have a working tunnel.
+    private void publishContacts() {
+        Instant now = host.instant();
+        Map<NodeId, Contact> observed = HashMap.newHashMap(finder.peers().size());
         for (Peer peer : finder.peers()) {
-            if (!peer.endpoints().alive()
-                    && observed.getOrDefault(peer.id(), Contact.NONE)
-                            .hasReceivedSince(contact(peer.id()), host.instant())) {
+            Contact contact = peer.path().activity().contact();
+            observed.put(peer.id(), contact);
+            if (!peer.endpoints().alive() && contact.hasReceivedSince(contact(peer.id()), now)) {
                 signs.tunnelReceived().accept(peer.id());
             }
         }
+        contacts = observed;
     }
 
     /// While another program holds the tunnel's port, probes to that port are ignored. A reply

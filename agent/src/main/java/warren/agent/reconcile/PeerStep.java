@@ -10,7 +10,6 @@ import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
-import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.net.DeviceState;
 
@@ -35,11 +34,7 @@ public record PeerStep(
     /// A rotation waits for the peers that sent packets lately, but not for an ephemeral peer whose
     /// tunnel has failed its check since.
     private Contact contactForRotation(NodeId id) {
-        NetworkMap now = map.get();
-        Member peer = now.member(id);
-        boolean vanished =
-                peer != null && peer.isAbsentEphemeral() && now.tunnelHealth(id).isFailure();
-        return vanished ? Contact.NONE : paths.contact(id);
+        return map.get().hasCertainlyVanished(id) ? Contact.NONE : paths.contact(id);
     }
 
     /// Repeats the handshakes of a key switch that are due. That cannot wait for a pass, so it
