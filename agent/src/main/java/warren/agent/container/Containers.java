@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -66,6 +67,7 @@ public final class Containers {
 
     /// When an address was reserved, by the name of a container that is not attached yet.
     private final Map<String, Long> reserved = new HashMap<>();
+    private OptionalLong hostAddressDue = OptionalLong.empty();
 
     public Containers(
             StateDirectory directory,
@@ -193,13 +195,21 @@ public final class Containers {
             plan.release(HOST); // it dates from when the overlay was flat
         }
         plan.prepare(others, nowNanos);
-        if (hostAddress() == null) {
-            AddressPlan.Allocation _ = plan.allocate(HOST, null, others, nowNanos);
-        }
+        hostAddressDue =
+                plan.allocate(HOST, null, others, nowNanos)
+                                instanceof AddressPlan.Allocation.Wait(long untilNanos)
+                        ? OptionalLong.of(untilNanos)
+                        : OptionalLong.empty();
         if (!Arrays.equals(before, plan.toBytes())) {
             savePlan();
         }
         return conflicts;
+    }
+
+    /// When [#settle] can give this node its own address; empty unless the node waits for its claim
+    /// to spread.
+    public OptionalLong hostAddressDue() {
+        return hostAddressDue;
     }
 
     /// Frees addresses that were reserved for containers that were never attached, for whatever

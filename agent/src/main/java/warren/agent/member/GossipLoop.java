@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.member;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -73,6 +74,7 @@ public final class GossipLoop implements KeyPublisher {
     private final CloneDetector clones = new CloneDetector();
     private final MemberLog memberLog = new MemberLog();
     private boolean viewOutdated;
+    private boolean hasListened;
     private long statusNanos;
 
     // Read by any thread.
@@ -154,7 +156,28 @@ public final class GossipLoop implements KeyPublisher {
 
     /// Binds the socket at once; called when the node address has just been set.
     public void listen() throws IOException {
-        loop.run(socket::bind);
+        loop.run(this::bind);
+    }
+
+    /// See [Gossip#connect].
+    public void connect(NodeId id) throws IOException {
+        loop.run(
+                () -> {
+                    if (bind()) {
+                        gossip.connect(id, host.nanoTime());
+                    }
+                });
+    }
+
+    /// Returns whether the socket is open.
+    @CanIgnoreReturnValue
+    private boolean bind() {
+        boolean open = socket.bind();
+        if (open && !hasListened) {
+            hasListened = true;
+            gossip.listening(host.nanoTime());
+        }
+        return open;
     }
 
     @Override
@@ -379,7 +402,7 @@ public final class GossipLoop implements KeyPublisher {
     private long onTimer(long nowNanos) throws IOException {
         names.publishIfAllowed();
         long next = gossip.onTimer(nowNanos);
-        if (!socket.bind()) {
+        if (!bind()) {
             next = Deadlines.earlier(next, nowNanos + OverlaySocket.REBIND_NANOS);
         }
         refreshNames();

@@ -20,6 +20,7 @@ import warren.agent.metrics.Scrape;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
+import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.control.Membership;
 import warren.control.Status;
@@ -168,7 +169,9 @@ final class JoinedNode implements AutoCloseable {
     void welcome(JoinDialer.Welcome welcome) throws IOException {
         components.welcome(welcome);
         try {
-            components.reconciler.awaitTunnel(welcome.joined().responder());
+            NodeRecord responder = welcome.joined().responder();
+            components.gossip.connect(responder.id());
+            components.reconciler.awaitTunnel(responder);
         } catch (IOException e) { // the join has succeeded anyway
             LOG.log(Level.WARNING, "cannot monitor the tunnel reason={0}", e.getMessage());
         }

@@ -83,7 +83,11 @@ final class PassSchedule {
     void kernelChanged(boolean routine, int containers) {
         hostChanged |= !routine;
         long gap = GAP_NANOS + (routine ? containers * GAP_PER_CONTAINER_NANOS : 0);
-        nextFullNanos = Deadlines.earlier(nextFullNanos, lastFullNanos + gap);
+        fullPassBy(lastFullNanos + gap);
+    }
+
+    void fullPassBy(long dueNanos) {
+        nextFullNanos = Deadlines.earlier(nextFullNanos, dueNanos);
     }
 
     /// Records the end of a pass that has updated the tunnel, as every full one does.

@@ -48,6 +48,9 @@ public final class Reconciler implements ReconcileLoop {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /// Each poll reads all peers from the tunnel, which takes about a tenth of this.
+    private static final long POLL_PER_PEER_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
+
     private final Host host;
     private final Loop loop;
     private final PassSchedule schedule;
@@ -182,7 +185,7 @@ public final class Reconciler implements ReconcileLoop {
                     || (!fallback && contact.isSilent(host.instant()))) {
                 return;
             }
-            host.sleep(POLL_NANOS);
+            host.sleep(Math.max(POLL_NANOS, map.get().peers().size() * POLL_PER_PEER_NANOS));
         }
     }
 
@@ -261,6 +264,7 @@ public final class Reconciler implements ReconcileLoop {
         paths.setPortTaken(ProblemCode.TUNNEL_PORT_IN_USE.isIn(found));
         schedule.fullPassEnded(found.isEmpty(), pass.isWaiting(), host.nanoTime());
         if (found.isEmpty()) {
+            peers.containers().containers().hostAddressDue().ifPresent(schedule::fullPassBy);
             requestFollowUp();
         }
         reschedule();

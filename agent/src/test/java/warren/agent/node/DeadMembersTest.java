@@ -5,76 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.node.Agents.Agent;
-import warren.agent.store.NodeFiles;
-import warren.cluster.node.HostPort;
-import warren.cluster.node.Identity;
-import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeContent;
-import warren.cluster.node.NodeRecord;
-import warren.cluster.store.StateFiles;
 import warren.control.NodeRef;
 import warren.control.RefusedException;
 import warren.control.api.ForgetRequest;
 import warren.control.api.Routes;
-import warren.net.PublicKey;
 
 /// Two whole agents that list dead members: finding each other, and `warren forget`.
 @Tag("scalable")
 class DeadMembersTest extends TwoPermanentNodes {
     private static final int MEMBERS = Integer.getInteger("warren.dead", 150);
-
-    /// Adds members that never answer to a stopped agent's records.
-    private void addMembers(Agent agent, int count, MemberState state) throws IOException {
-        Path file = agent.file(NodeFiles.RECORDS);
-        StateFiles.Records saved = StateFiles.parseRecords(Files.readAllBytes(file));
-        List<KnownNode> nodes = new ArrayList<>(saved.nodes());
-        Random random = new Random(~seed);
-        for (int i = 0; i < count; i++) {
-            byte[] key = new byte[32];
-            random.nextBytes(key);
-            HostPort endpoint =
-                    new HostPort("192.168." + (100 + i / 250) + "." + (1 + i % 250), 51820);
-            NodeContent content =
-                    new NodeContent(
-                            1,
-                            1,
-                            "n" + i,
-                            new PublicKey(key),
-                            List.of(endpoint),
-                            51821,
-                            List.of(),
-                            List.of(1));
-            nodes.add(
-                    new KnownNode(
-                            NodeRecord.sign(
-                                    content, Identity.generate(random), saved.cluster().id()),
-                            state,
-                            1));
-        }
-        Files.write(file, StateFiles.records(saved.cluster(), nodes));
-    }
-
-    private void restartBothWith(int members, MemberState state) throws IOException {
-        for (Agent agent : List.of(a, b)) {
-            agent.powerOff();
-            addMembers(agent, members, state);
-        }
-        a.restart();
-        b.restart();
-    }
 
     private void assertConnected() throws IOException {
         assertEquals("alive", a.peerStates().get("b"), "seed " + seed);

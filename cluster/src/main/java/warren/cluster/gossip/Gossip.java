@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -220,6 +221,22 @@ public final class Gossip {
         return entry != null && parts.table.markForgotten(entry, nowNanos);
     }
 
+    /// Notes that the owner can now send and receive datagrams. The time that its tunnel took to
+    /// start then does not count against the nodes from [#restore].
+    public void listening(long nowNanos) {
+        timers.begin(nowNanos);
+        parts.table.extendCatchUp(nowNanos);
+    }
+
+    /// Makes the tunnel to a node come up. Gossip itself contacts only its twelve ring peers.
+    public void connect(NodeId id, long nowNanos) {
+        timers.begin(nowNanos);
+        MemberEntry entry = roster.get(id);
+        if (entry != null && !roster.ring().contains(entry)) {
+            parts.detector.ping(entry);
+        }
+    }
+
     /// Notes that a node's agent has answered a path probe, outside the tunnel. That does not prove
     /// the tunnel, so a dead node is only pinged.
     public void probeAnswered(NodeId id, long nowNanos) {
@@ -402,7 +419,10 @@ public final class Gossip {
     public Map<NodeId, Long> unanswered(long nowNanos) {
         Map<NodeId, Long> since = new HashMap<>();
         for (MemberEntry entry : roster.all()) {
-            entry.unansweredSince(nowNanos).ifPresent(nanos -> since.put(entry.id, nanos));
+            OptionalLong nanos = entry.unansweredSince(nowNanos);
+            if (nanos.isPresent()) {
+                since.put(entry.id, nanos.getAsLong());
+            }
         }
         return since;
     }

@@ -65,6 +65,11 @@ final class MemberEntry {
         return state.isPresent();
     }
 
+    /// Whether the node is suspect only because it is known from disk, and no news of it has come.
+    boolean isUnheard() {
+        return state == MemberState.SUSPECT && incarnation == 0;
+    }
+
     /// Whether the node was heard before and does not answer now, so that rumours sent to it may be
     /// lost. False for a node that was never heard.
     boolean hasGoneSilent() {

@@ -98,6 +98,11 @@ final class MemberTable {
         return suspects.all();
     }
 
+    /// See [Suspects#extendCatchUp].
+    void extendCatchUp(long nowNanos) {
+        suspects.extendCatchUp(nowNanos);
+    }
+
     /// Whether no node has been declared dead here lately.
     boolean hasNoRecentDeath(long nowNanos) {
         return !died || nowNanos - diedNanos >= GossipLayout.DEATH_HOLD_DOWN;
@@ -292,6 +297,9 @@ final class MemberTable {
 
     private void applyAlive(MemberEntry entry, int claimed, long nowNanos) {
         if (claimed > entry.incarnation && entry.state != MemberState.LEFT) {
+            if (entry.isUnheard()) {
+                suspects.extendCatchUp(nowNanos);
+            }
             entry.incarnation = claimed;
             transition(entry, MemberState.ALIVE, nowNanos);
             spread(entry);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import warren.cluster.node.NodeId;
 
 /// The suspect nodes and their timeouts. [MemberTable] decides which nodes are suspect. Confined to
@@ -24,6 +25,9 @@ final class Suspects {
     /// moved, the suspect is listed under both the old and the new step.
     private final Map<Long, List<MemberEntry>> expiring = new HashMap<>();
 
+    /// No unheard node is declared dead before this time; see [#extendCatchUp].
+    private OptionalLong catchUpEndNanos = OptionalLong.empty();
+
     Suspects(GossipContext context, Listener listener) {
         this.roster = context.roster();
         this.timers = context.timers();
@@ -33,6 +37,14 @@ final class Suspects {
     /// In no order; the caller must not change the list.
     List<MemberEntry> all() {
         return all;
+    }
+
+    /// Gives all unheard nodes a full timeout from now. After a restart, this node learns the
+    /// states of a thousand members in several rounds of anti-entropy, which may take longer than
+    /// one timeout. While those rounds make progress, a node that is still unheard may well be
+    /// alive.
+    void extendCatchUp(long nowNanos) {
+        catchUpEndNanos = OptionalLong.of(nowNanos + Suspicion.timeoutNanos(roster.present(), 0));
     }
 
     /// Shortens a suspicion, and returns whether `by` is a new accuser.
@@ -91,6 +103,8 @@ final class Suspects {
             if (lateNanos > GossipLayout.STALL_THRESHOLD) { // we stalled, and missed any refutation
                 long again = nowNanos + Suspicion.timeoutNanos(roster.present(), 0);
                 expireAt(again, entry, suspicion);
+            } else if (entry.isUnheard() && catchUpEndNanos.orElse(nowNanos) - nowNanos > 0) {
+                expireAt(catchUpEndNanos.getAsLong(), entry, suspicion);
             } else {
                 listener.expired(entry, suspicion, nowNanos);
             }

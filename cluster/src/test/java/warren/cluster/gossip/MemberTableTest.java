@@ -36,6 +36,7 @@ final class MemberTableTest {
             new MemberTable(
                     context, new OwnState(context, verifier, () -> {}), verifier, new AdmitAll());
     private final List<NodeRecord> others = new ArrayList<>();
+    private long nowNanos;
 
     MemberTableTest() {
         for (int i = 0; i < NODES; i++) {
@@ -79,6 +80,45 @@ final class MemberTableTest {
             String when = "seed " + seed + ", step " + step;
             assertEquals(suspect, new HashSet<>(listed), when);
             assertEquals(suspect.size(), listed.size(), when);
+        }
+    }
+
+    /// The states of a large cluster arrive in several rounds, here one node every five seconds.
+    @Test
+    void restoredNodesAreNotDeclaredDeadWhileTheirStatesKeepArriving() {
+        for (NodeRecord record : others) {
+            table.evict(record.id());
+            table.restore(new KnownNode(record, MemberState.ALIVE, 1), null, 0);
+        }
+
+        for (NodeRecord record : others.subList(0, 4)) {
+            pass(5);
+            assertEquals(0, context.roster().count(MemberState.DEAD));
+            table.apply(
+                    new GossipUpdate.State(record.id(), MemberState.ALIVE, 1, 1, record.id()),
+                    nowNanos);
+        }
+
+        pass(7);
+        assertEquals(NODES - 4, context.roster().count(MemberState.DEAD));
+    }
+
+    @Test
+    void catchingUpDoesNotDelayTheDeathOfANodeThatHasGoneSilent() {
+        MemberEntry silent = context.roster().get(others.getFirst().id());
+        table.suspect(silent, nowNanos);
+        pass(5);
+
+        table.extendCatchUp(nowNanos);
+        pass(2);
+
+        assertEquals(MemberState.DEAD, silent.state);
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nowNanos += GossipLayout.SECOND;
+            context.timers().run(nowNanos);
         }
     }
 
