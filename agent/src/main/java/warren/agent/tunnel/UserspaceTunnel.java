@@ -26,6 +26,7 @@ import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
 import warren.tunnel.DetachedProcess;
+import warren.tunnel.uapi.ParsedPeers;
 import warren.tunnel.uapi.TunnelCounters;
 import warren.tunnel.uapi.UapiClient;
 
@@ -45,6 +46,7 @@ public final class UserspaceTunnel implements Tunnel {
     private final Duration timeout;
     private final ProcessReplacer replacer;
     private final FreezeWatch freezes;
+    private final ParsedPeers parsedPeers = new ParsedPeers();
     private volatile String interfaceName;
 
     /// @param launcher the command that runs Warren, to which a subcommand is appended
@@ -199,7 +201,7 @@ public final class UserspaceTunnel implements Tunnel {
     @Override
     public DeviceState state() throws IOException {
         try {
-            return new UapiClient(socket()).get();
+            return new UapiClient(socket()).get(parsedPeers);
         } catch (IOException e) {
             killIfFrozen();
             throw e;

@@ -30,9 +30,14 @@ public final class UapiClient {
     /// @throws IOException if the device is missing, does not answer within [#TIMEOUT], refuses
     ///     ([UapiException]) or does not speak the protocol
     public DeviceState get() throws IOException {
+        return get(new ParsedPeers());
+    }
+
+    /// Like [#get()], but faster for a caller that polls and passes the same `previous` each time.
+    public DeviceState get(ParsedPeers previous) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             out.text("get=1\n\n");
-            return exchange(out, "get " + socket);
+            return exchange(out, "get " + socket, previous);
         }
     }
 
@@ -44,7 +49,7 @@ public final class UapiClient {
     public void set(DeviceConfig change) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             UapiConfigWriter.write(change, out);
-            exchange(out, "set " + socket);
+            exchange(out, "set " + socket, new ParsedPeers());
         }
     }
 
@@ -54,7 +59,7 @@ public final class UapiClient {
     public void rotate(KeyChange change) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             UapiRotateCodec.write(change, out);
-            exchange(out, "rotate " + socket);
+            exchange(out, "rotate " + socket, new ParsedPeers());
         }
     }
 
@@ -68,11 +73,12 @@ public final class UapiClient {
         }
     }
 
-    private DeviceState exchange(UapiOutput request, String operation) throws IOException {
+    private DeviceState exchange(UapiOutput request, String operation, ParsedPeers previous)
+            throws IOException {
         try (UapiConnection connection = UapiConnection.open(socket, TIMEOUT);
                 UapiInput answer = new UapiInput(connection.input())) {
             connection.write(request.bytes());
-            return UapiStateCodec.read(answer, operation);
+            return UapiStateCodec.read(answer, operation, previous);
         }
     }
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.uapi;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the lines of a UAPI stream one at a time. Lines carry keys, so buffers are wiped after
@@ -24,6 +26,10 @@ final class UapiInput implements AutoCloseable {
     }
 
     private static final int UNKNOWN = -2;
+
+    /// The value of each byte as a hexadecimal digit, or -1.
+    private static final int[] HEX_DIGITS =
+            IntStream.range(0, 256).map(c -> Character.digit(c, 16)).toArray();
 
     private final InputStream in;
     private final byte[] buffer = new byte[8192];
@@ -69,6 +75,24 @@ final class UapiInput implements AutoCloseable {
         }
     }
 
+    /// Skips the next lines if they are exactly `lines`, and returns whether it did. Never reads
+    /// from the stream, so it also returns false if those lines have not arrived yet.
+    boolean skip(byte[] lines) {
+        int end = position + lines.length;
+        if (end > limit || !Arrays.equals(buffer, position, end, lines, 0, lines.length)) {
+            return false;
+        }
+        position = end;
+        consumed += lines.length;
+        return true;
+    }
+
+    /// Appends the current line and its newline; only for lines that are not secret.
+    void copyLineTo(ByteArrayOutputStream out) {
+        out.write(line, 0, length);
+        out.write('\n');
+    }
+
     /// Bytes read since the start of the stream, for a caller that limits a request.
     long consumed() {
         return consumed;
@@ -112,8 +136,8 @@ final class UapiInput implements AutoCloseable {
         byte[] key = new byte[32];
         int wrong = 0;
         for (int i = 0; i < 32; i++) {
-            int high = Character.digit(line[from + 2 * i], 16);
-            int low = Character.digit(line[from + 2 * i + 1], 16);
+            int high = HEX_DIGITS[line[from + 2 * i] & 0xff];
+            int low = HEX_DIGITS[line[from + 2 * i + 1] & 0xff];
             wrong |= high | low; // negative if one was not a digit
             key[i] = (byte) (high << 4 | low);
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.uapi;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The names left of the `=` in the cross-platform interface,
@@ -33,27 +35,23 @@ enum UapiKey {
 
     final String text;
 
+    @SuppressWarnings("ImmutableEnumChecker") // never written or handed out
+    private final byte[] bytes;
+
     UapiKey(String text) {
         this.text = text;
+        this.bytes = text.getBytes(StandardCharsets.US_ASCII);
     }
 
     /// The key whose name is the first `length` bytes of a line; null if there is none. Allocates
     /// nothing, because the state of a thousand peers has twelve thousand lines.
     static @Nullable UapiKey of(byte[] line, int length) {
         for (UapiKey key : ALL) {
-            if (key.text.length() == length && key.isPrefixOf(line)) {
+            if (key.bytes.length == length
+                    && Arrays.equals(key.bytes, 0, length, line, 0, length)) {
                 return key;
             }
         }
         return null;
-    }
-
-    private boolean isPrefixOf(byte[] line) {
-        for (int i = 0; i < text.length(); i++) {
-            if (line[i] != text.charAt(i)) {
-                return false;
-            }
-        }
-        return true;
     }
 }

@@ -8,10 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.net.DeviceState;
-import warren.net.Endpoint;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
-import warren.net.PresharedKey;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
@@ -57,10 +55,12 @@ final class UapiStateCodec {
     /// Reads one response up to its blank line.
     ///
     /// @param operation the request's name in errors, such as `get /var/run/wireguard/wg0.sock`
+    /// @param previous the peers of the previous response, which this call updates
     /// @throws UapiException if the device answered with an error
     /// @throws IOException if the response is truncated or invalid
-    static DeviceState read(UapiInput in, String operation) throws IOException {
-        Reader reader = new Reader();
+    static DeviceState read(UapiInput in, String operation, ParsedPeers previous)
+            throws IOException {
+        Reader reader = new Reader(previous);
         while (true) {
             switch (in.next()) {
                 case LINE -> {
@@ -84,12 +84,17 @@ final class UapiStateCodec {
 
     /// The part of a response read so far.
     private static final class Reader {
+        private final ParsedPeers previous;
         private @Nullable PrivateKey privateKey;
         private int listenPort;
         private int fwmark;
         private final List<PeerState> peers = new ArrayList<>();
-        private @Nullable PeerReader peer;
+        private @Nullable UapiPeerReader peer;
         private long errno = -1;
+
+        Reader(ParsedPeers previous) {
+            this.previous = previous;
+        }
 
         /// Reads a line; false if its value is invalid.
         boolean line(UapiInput in) {
@@ -119,13 +124,14 @@ final class UapiStateCodec {
                 throw new UapiException(operation, (int) errno);
             }
             endPeer();
+            previous.retain(peers);
             return new DeviceState(privateKey, listenPort, fwmark, peers);
         }
 
         private boolean startPeer(UapiInput in) {
             endPeer();
             byte[] key = in.key32();
-            peer = key == null ? null : new PeerReader(new PublicKey(key));
+            peer = key == null ? null : new UapiPeerReader(new PublicKey(key), previous);
             return key != null;
         }
 
@@ -154,83 +160,6 @@ final class UapiStateCodec {
                 return mark >= 0;
             }
             return true;
-        }
-    }
-
-    /// The part of the current peer's state read so far.
-    private static final class PeerReader {
-        private final PublicKey publicKey;
-        private PresharedKey presharedKey = PresharedKey.none();
-        private @Nullable Endpoint endpoint;
-        private long handshakeSeconds;
-        private long handshakeNanos;
-        private long rxBytes;
-        private long txBytes;
-        private long keepalive;
-        private final List<IpPrefix> allowedIps = new ArrayList<>();
-
-        PeerReader(PublicKey publicKey) {
-            this.publicKey = publicKey;
-        }
-
-        boolean line(UapiKey key, UapiInput in) {
-            return switch (key) {
-                case PRESHARED_KEY -> presharedKey(in);
-                case ENDPOINT -> (endpoint = UapiValue.endpoint(in.value())) != null;
-                case LAST_HANDSHAKE_TIME_SEC ->
-                        (handshakeSeconds = number(in, Instant.MAX.getEpochSecond())) >= 0;
-                case LAST_HANDSHAKE_TIME_NSEC -> (handshakeNanos = number(in, 999_999_999)) >= 0;
-                case RX_BYTES -> (rxBytes = number(in, Long.MAX_VALUE)) >= 0;
-                case TX_BYTES -> (txBytes = number(in, Long.MAX_VALUE)) >= 0;
-                case PERSISTENT_KEEPALIVE_INTERVAL -> (keepalive = number(in, 0xffff)) >= 0;
-                case ALLOWED_IP -> allowedIp(in);
-                case PROTOCOL_VERSION,
-                        PRIVATE_KEY,
-                        LISTEN_PORT,
-                        FWMARK,
-                        REPLACE_PEERS,
-                        PUBLIC_KEY,
-                        REMOVE,
-                        UPDATE_ONLY,
-                        NEW_PUBLIC_KEY,
-                        REPLACE_ALLOWED_IPS,
-                        ERRNO ->
-                        true;
-            };
-        }
-
-        PeerState finish() {
-            boolean never = handshakeSeconds == 0 && handshakeNanos == 0;
-            return new PeerState(
-                    publicKey,
-                    presharedKey,
-                    endpoint,
-                    never ? null : Instant.ofEpochSecond(handshakeSeconds, handshakeNanos),
-                    rxBytes,
-                    txBytes,
-                    (int) keepalive,
-                    allowedIps);
-        }
-
-        private boolean presharedKey(UapiInput in) {
-            byte[] bytes = in.key32();
-            if (bytes != null) {
-                presharedKey = new PresharedKey(bytes);
-                Arrays.fill(bytes, (byte) 0);
-            }
-            return bytes != null;
-        }
-
-        private boolean allowedIp(UapiInput in) {
-            IpPrefix prefix = UapiValue.prefix(in.value());
-            if (prefix != null) {
-                allowedIps.add(prefix);
-            }
-            return prefix != null;
-        }
-
-        private static long number(UapiInput in, long max) {
-            return UapiValue.number(in.value(), max);
         }
     }
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.uapi;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import warren.net.DeviceState;
 
 /// Whatever arrives on the socket, or comes back from it, leads to an answer and never to an
@@ -44,9 +47,19 @@ class UapiFuzzTest {
         }
     }
 
+    /// Also checks that remembering another response, or the same one, changes no result.
     private static DeviceState read(byte[] stream) {
+        DeviceState state = read(stream, new ParsedPeers());
+        ParsedPeers previous = new ParsedPeers();
+        var _ = read(Arrays.copyOfRange(stream, stream.length / 2, stream.length), previous);
+        assertEquals(state, read(stream, previous));
+        assertEquals(state, read(stream, previous));
+        return state;
+    }
+
+    private static DeviceState read(byte[] stream, ParsedPeers previous) {
         try (UapiInput input = new UapiInput(new ByteArrayInputStream(stream))) {
-            return UapiStateCodec.read(input, "get fuzz");
+            return UapiStateCodec.read(input, "get fuzz", previous);
         } catch (IOException _) { // the exception that a client throws for an invalid response
             return null;
         }

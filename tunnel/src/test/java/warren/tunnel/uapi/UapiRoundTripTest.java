@@ -155,7 +155,7 @@ class UapiRoundTripTest {
     private static DeviceState read(String answer) throws IOException {
         var in = new ByteArrayInputStream(answer.getBytes(StandardCharsets.ISO_8859_1));
         try (UapiInput input = new UapiInput(in)) {
-            return UapiStateCodec.read(input, "get test");
+            return UapiStateCodec.read(input, "get test", new ParsedPeers());
         }
     }
 
