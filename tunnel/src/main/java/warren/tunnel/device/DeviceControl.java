@@ -175,8 +175,8 @@ final class DeviceControl implements UapiTarget {
     void followRoutes() {
         synchronized (lock) {
             inner.forget();
-            device.peers().forEach(Peer::forgetSource);
-            if (endpointChecks.request()) {
+            if (endpointChecks.request()) { // otherwise the pending check does this too
+                device.peers().forEach(Peer::forgetSource);
                 LockSupport.unpark(timer);
             }
         }
@@ -194,6 +194,7 @@ final class DeviceControl implements UapiTarget {
             }
             long now = nanoClock.getAsLong();
             if (endpointChecks.takeIfDue(peers.size(), now)) {
+                peers.forEach(Peer::forgetSource);
                 peers.forEach(Peer::checkEndpoint);
                 now = nanoClock.getAsLong();
             }
