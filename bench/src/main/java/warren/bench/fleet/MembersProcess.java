@@ -27,6 +27,7 @@ final class MembersProcess {
                         // With full inlining, C2 would take one of the cores for half a minute.
                         "-XX:MaxInlineLevel=3",
                         "-XX:FreqInlineSize=60",
+                        "-XX:+AlwaysPreTouch", // or page faults would count towards the join
                         "-Xms" + (64 + count) + "m",
                         "-Xmx" + (256 + 2 * count) + "m",
                         "--enable-native-access=ALL-UNNAMED",
