@@ -133,8 +133,9 @@ public final class KernelPlan {
             if (route.protocol() != RtnetlinkConstants.RTPROT_WARREN) {
                 continue;
             }
-            present.put(RouteKey.of(route), RouteValue.of(route));
-            if (!wanted.contains(RouteKey.of(route))) {
+            RouteKey key = RouteKey.of(route);
+            present.put(key, RouteValue.of(route));
+            if (!wanted.contains(key)) {
                 changes.add(new Change.DeleteRoute(route));
             }
         }

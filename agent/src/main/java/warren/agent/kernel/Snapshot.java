@@ -32,7 +32,12 @@ public record Snapshot(
     }
 
     public @Nullable Link link(int index) {
-        return links.stream().filter(link -> link.index() == index).findFirst().orElse(null);
+        for (Link link : links) { // not a stream, because each pass calls this for every peer
+            if (link.index() == index) {
+                return link;
+            }
+        }
+        return null;
     }
 
     /// A new map, for many lookups.

@@ -168,6 +168,9 @@ final class FailedEndpoints {
 
     /// Forgets old failures, and returns true once for each backoff that has ended.
     boolean takeRetry(long nowNanos) {
+        if (count == 0) {
+            return false;
+        }
         failures.values().removeIf(it -> nowNanos - it.failedNanos > MEMORY_NANOS);
         count = failures.isEmpty() ? 0 : count;
         boolean due = !retried && !isEmpty() && retryNanos() - nowNanos <= 0;

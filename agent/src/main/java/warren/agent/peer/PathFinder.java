@@ -36,7 +36,9 @@ import warren.websocket.Loopback;
 /// It visits up to a thousand peers several times a second, so what depends on all of them is
 /// recomputed only when the summary of one has changed.
 final class PathFinder {
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /// The longest pause between two runs. Each observation of the tunnel causes a run too, and
+    /// those come at most 5.5 s apart, so a shorter pause would double the work of an idle node.
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(6);
 
     /// The pause between two recomputations, per peer. One takes about a hundredth of that.
     private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);

@@ -57,8 +57,8 @@ final class Peer {
             return works && relay == null && at != null;
         }
 
-        // Written out because the agent runs without C2, where a record's generated methods are
-        // slow.
+        // Written out because the agent runs without C2, where the generated method takes 1.3 µs
+        // instead of 70 ns. Each run of the path finder compares the summaries of all peers.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Summary it
@@ -305,8 +305,7 @@ final class Peer {
         }
         boolean indirect = kind != null && !kind.isDirectUdp();
         narrowRelay &= indirect || path.isUnproven() || health.health().isFailure();
-        Summary before = summary;
-        summary =
+        Summary next =
                 new Summary(
                         at,
                         kind,
@@ -323,7 +322,11 @@ final class Peer {
                         vxlan != null && vxlan.isBlocked(nowNanos),
                         health.health(),
                         path.failed().confirmed(nowNanos));
-        return !summary.equals(before);
+        if (next.equals(summary)) {
+            return false; // keeps the old object, so that an idle node adds nothing to the old heap
+        }
+        summary = next;
+        return true;
     }
 
     /// If only the direction to the peer is blocked, its packets arrive, and only the check fails.

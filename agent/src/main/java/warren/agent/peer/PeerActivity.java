@@ -39,7 +39,11 @@ final class PeerActivity {
     private static final long RECEIVING_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /// @param endpoint follows roaming while the handshake is fresh
-    private record Session(Instant handshake, Endpoint endpoint) {}
+    private record Session(Instant handshake, Endpoint endpoint) {
+        boolean is(Instant otherHandshake, Endpoint at) {
+            return handshake.equals(otherHandshake) && endpoint.equals(at);
+        }
+    }
 
     private Contact contact = Contact.NONE;
     private @Nullable Session session;
@@ -72,10 +76,13 @@ final class PeerActivity {
     /// @return whether something was received since the last call
     boolean observe(PeerState state, @Nullable Endpoint at, Instant now, long nowNanos) {
         Instant handshake = state.lastHandshake();
-        if (at != null && handshake != null && PeerState.isFresh(handshake, now)) {
+        if (at != null
+                && handshake != null
+                && PeerState.isFresh(handshake, now)
+                && (session == null || !session.is(handshake, at))) {
             session = new Session(handshake, at);
         }
-        contact = next(state, at, now);
+        contact = next(previousIfSame(state), at, now);
         if (state.rxBytes() < received || state.txBytes() < sent) {
             received = 0;
             sentWhenHeard = 0;
@@ -98,6 +105,23 @@ final class PeerActivity {
             heard(nowNanos);
         }
         return increased;
+    }
+
+    /// Most peers of a large cluster are idle. Keeping their previous objects lets the new ones die
+    /// young, which saves a full garbage collection per minute with 1,000 peers. Ignores the
+    /// preshared key, because the caller wipes it.
+    private PeerState previousIfSame(PeerState state) {
+        PeerState last = contact.state();
+        return last != null
+                        && last.rxBytes() == state.rxBytes()
+                        && last.txBytes() == state.txBytes()
+                        && last.persistentKeepalive() == state.persistentKeepalive()
+                        && Objects.equals(last.lastHandshake(), state.lastHandshake())
+                        && Objects.equals(last.endpoint(), state.endpoint())
+                        && Objects.equals(last.publicKey(), state.publicKey())
+                        && last.allowedIps().equals(state.allowedIps())
+                ? last
+                : state;
     }
 
     /// Notes that the device does not have the peer.

@@ -91,6 +91,9 @@ final class Prober implements PathFinder.Outbox {
     void updateKeys(
             Collection<Peer> peers, Map<NodeId, PeerState> states, PrivateKey key, long nowNanos) {
         PublicKey own = curve.publicKey(key);
+        if (Objects.equals(own, ownKey) && hasAllKeys(peers, states)) {
+            return;
+        }
         Set<Peer> gone = new HashSet<>(byTag.values());
         byTag.clear();
         for (Peer peer : peers) {
@@ -117,6 +120,22 @@ final class Prober implements PathFinder.Outbox {
         }
         gone.forEach(Prober::endSession);
         ownKey = own;
+    }
+
+    /// Whether exactly the peers in the tunnel have sessions, for their current keys.
+    private boolean hasAllKeys(Collection<Peer> peers, Map<NodeId, PeerState> states) {
+        int current = 0;
+        for (Peer peer : peers) {
+            PeerState state = states.get(peer.id());
+            ProbeSession session = peer.session();
+            if (state != null) {
+                if (session == null || !Objects.equals(state.publicKey(), session.publicKey())) {
+                    return false;
+                }
+                current++;
+            }
+        }
+        return current == byTag.size();
     }
 
     private static void endSession(Peer peer) {

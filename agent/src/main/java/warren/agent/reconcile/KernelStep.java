@@ -105,10 +105,14 @@ public final class KernelStep {
                 snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
         containerEvents.reset(snapshot);
         snapshot.links().forEach(each -> isolate(each, found));
-        network = network(map, link, snapshot);
-        DesiredState next = network.desiredState();
+        NodeNetwork current = network(map, link, snapshot);
+        DesiredState next = desired;
+        if (next == null || !current.equals(network)) {
+            next = current.desiredState();
+        }
         List<Change> changes = comparison.changes(next, snapshot, kernel);
         boolean disturbed = !changes.isEmpty() && next.equals(desired);
+        network = current;
         desired = next;
         if (apply(changes, found) && disturbed) {
             LOG.log(

@@ -18,7 +18,7 @@ public final class DevicePeers {
     /// announces by now. Peers without a node address are omitted.
     public static Map<NodeId, PeerState> byNode(ClusterId cluster, DeviceState device) {
         IpPrefix nodes = NodeAddress.nodes(cluster);
-        Map<NodeId, PeerState> peers = new HashMap<>();
+        Map<NodeId, PeerState> peers = HashMap.newHashMap(device.peers().size());
         for (PeerState peer : device.peers()) {
             for (IpPrefix allowed : peer.allowedIps()) {
                 if (nodes.contains(allowed.address())) {

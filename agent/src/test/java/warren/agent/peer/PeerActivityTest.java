@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
@@ -34,6 +35,35 @@ class PeerActivityTest {
 
     private boolean isSilent(long second) {
         return activity.contact().isSilent(START.plusSeconds(second));
+    }
+
+    @Test
+    void theContactFollowsEachPartOfThePeersState() {
+        PresharedKey none = PresharedKey.none();
+        Endpoint at = Endpoint.of(IpAddress.v4(1), 1);
+        PublicKey other = PublicKey.ofHex("01".repeat(32));
+        PeerState first = new PeerState(KEY, none, null, null, 0, 0, 0, List.of());
+        for (PeerState changed :
+                List.of(
+                        new PeerState(other, none, null, null, 0, 0, 0, List.of()),
+                        new PeerState(KEY, none, at, null, 0, 0, 0, List.of()),
+                        new PeerState(KEY, none, null, START, 0, 0, 0, List.of()),
+                        new PeerState(KEY, none, null, null, 1, 0, 0, List.of()),
+                        new PeerState(KEY, none, null, null, 0, 1, 0, List.of()),
+                        new PeerState(KEY, none, null, null, 0, 0, 1, List.of()),
+                        new PeerState(
+                                KEY,
+                                none,
+                                null,
+                                null,
+                                0,
+                                0,
+                                0,
+                                List.of(IpPrefix.of(at.address()))))) {
+            activity.observe(first, null, START, 0);
+            activity.observe(changed, null, START, 0);
+            assertEquals(changed, activity.contact().state());
+        }
     }
 
     @Test

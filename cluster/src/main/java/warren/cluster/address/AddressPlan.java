@@ -88,6 +88,9 @@ public final class AddressPlan {
 
     private boolean ephemeral;
 
+    /// Those of the last call, because most calls pass the same members.
+    private @Nullable PeerClaims peerClaims;
+
     public AddressPlan(OverlayNetwork network, NodeId self, RandomGenerator random) {
         this.network = network;
         this.self = self;
@@ -159,7 +162,12 @@ public final class AddressPlan {
     }
 
     private PeerClaims claimsOf(Collection<Member> others) {
-        return new PeerClaims(network, others, pending.get());
+        List<Member> members = List.copyOf(others);
+        List<PendingPeer> pendingPeers = List.copyOf(pending.get());
+        if (peerClaims == null || !peerClaims.isOf(members, pendingPeers)) {
+            peerClaims = new PeerClaims(network, members, pendingPeers);
+        }
+        return peerClaims;
     }
 
     private void compareClaims(PeerClaims others, long nowNanos) {

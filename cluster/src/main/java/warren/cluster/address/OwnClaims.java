@@ -143,7 +143,7 @@ final class OwnClaims {
     }
 
     AddressOwners owners(PeerClaims others) {
-        return AddressOwners.of(network, self, asClaims(), others.members());
+        return others.ownersWith(self, asClaims());
     }
 
     /// Gives up the claims that other nodes win. Before that, an address in use gets a

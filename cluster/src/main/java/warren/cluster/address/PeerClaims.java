@@ -16,7 +16,7 @@ import warren.cluster.store.PendingPeer;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// The valid claims of the other nodes. Immutable.
+/// The valid claims of the other nodes at one moment. Confined like its [AddressPlan].
 final class PeerClaims {
     /// A claim and the node that made it.
     record PeerClaim(Claim claim, Member member) {
@@ -25,12 +25,18 @@ final class PeerClaims {
         }
     }
 
-    private final Collection<Member> members;
+    private final OverlayNetwork network;
+    private final List<Member> members;
     private final List<PendingPeer> pending;
     private final List<PeerClaim> all = new ArrayList<>();
 
+    // The last result of [#ownersWith], and its argument.
+    private @Nullable AddressOwners owners;
+    private List<Claim> ownClaims = List.of();
+
     /// @param members all other nodes
-    PeerClaims(OverlayNetwork network, Collection<Member> members, List<PendingPeer> pending) {
+    PeerClaims(OverlayNetwork network, List<Member> members, List<PendingPeer> pending) {
+        this.network = network;
         this.pending = pending;
         this.members = members;
         for (Member member : members) {
@@ -40,6 +46,20 @@ final class PeerClaims {
                 }
             }
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an immutable list is replaced when it changes
+    boolean isOf(List<Member> otherMembers, List<PendingPeer> otherPending) {
+        return members == otherMembers && pending.equals(otherPending);
+    }
+
+    /// The owners, given these claims and those of this node.
+    AddressOwners ownersWith(NodeId self, List<Claim> own) {
+        if (owners == null || !own.equals(ownClaims)) {
+            owners = AddressOwners.of(network, self, own, members);
+            ownClaims = own;
+        }
+        return owners;
     }
 
     Collection<Member> members() {
