@@ -44,7 +44,11 @@ final class LibraryVersionsTest {
     @Test
     void libcrypto11(@TempDir Path directory) throws Exception {
         String file = bullseye().path("usr/" + LIBRARIES + "libcrypto.so.1.1");
-        passesWith(file, directory.resolve("libcrypto.so.3"), "crypto.ChaCha20Poly1305KeyTest");
+        passesWith(
+                file,
+                directory.resolve("libcrypto.so.3"),
+                "crypto.ChaCha20Poly1305KeyTest",
+                "curve.Curve25519Test");
     }
 
     @Test
@@ -52,7 +56,10 @@ final class LibraryVersionsTest {
         String libraries = DebianRoot.of("trixie", "libssl3t64").path("usr/" + LIBRARIES);
         String map =
                 ForkedTests.run(
-                        javaOn(libraries), "libc.CallsTest", "crypto.ChaCha20Poly1305KeyTest");
+                        javaOn(libraries),
+                        "libc.CallsTest",
+                        "crypto.ChaCha20Poly1305KeyTest",
+                        "curve.Curve25519Test");
         assertMapped(libraries + "/libcrypto.so.3", map);
     }
 
@@ -105,11 +112,12 @@ final class LibraryVersionsTest {
     }
 
     /// @param link has the name that is tried first, so that it hides the host's library
-    private static void passesWith(String library, Path link, String test) throws Exception {
+    private static void passesWith(String library, Path link, String... tests) throws Exception {
         Files.createSymbolicLink(link, Path.of(library));
         assertMapped(
                 library,
-                ForkedTests.run(List.of("env", "LD_LIBRARY_PATH=" + link.getParent(), JAVA), test));
+                ForkedTests.run(
+                        List.of("env", "LD_LIBRARY_PATH=" + link.getParent(), JAVA), tests));
     }
 
     private static List<String> javaOn(String libraries) throws Exception {

@@ -14,8 +14,7 @@ import warren.linux.libc.CFunction;
 import warren.linux.libc.Native;
 
 /// X25519 (RFC 7748) and the verification of Ed25519 signatures (RFC 8032), by libcrypto 1.1.1 or
-/// 3.
-/// Thread-safe: each call has its own contexts.
+/// 3. Thread-safe: each call has its own contexts.
 public final class Curve25519 {
     /// The bytes of a key and of a shared secret.
     public static final int LENGTH = 32;
@@ -56,6 +55,7 @@ public final class Curve25519 {
         verify = library.function("EVP_DigestVerify").orElseThrow();
         clearErrors = library.function("ERR_clear_error").orElseThrow();
         // At exit, the library would free its tables while daemon threads may still be using them.
+        // The option works only in the first call into the library, so load this before the cipher.
         library.function("OPENSSL_init_crypto").orElseThrow().call(OPENSSL_INIT_NO_ATEXIT, 0);
     }
 
