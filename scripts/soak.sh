@@ -22,7 +22,7 @@ soak_command() {
 soak_seeds() {
     local module classes
     for module in $(all_modules); do
-        mapfile -t classes < <(test_classes "$module" '"warren[.]seed"' | grep -E -- "$1")
+        mapfile -t classes < <(test_classes "$module" '"warren[.]seed"|extends TwoPermanentNodes' | grep -E -- "$1")
         ((${#classes[@]} > 0)) || continue
         seq "${WARREN_SEED:?}" $((WARREN_SEED + 49)) | concurrently "$(nproc)" run_with_seed "$module" "${classes[*]}"
     done

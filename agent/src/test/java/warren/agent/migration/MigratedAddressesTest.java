@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.migration;
 
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -39,6 +42,23 @@ final class MigratedAddressesTest {
         Containers later = open(false);
         later.settle(List.of(), 0);
         assertTrue(OverlayNetwork.DEFAULT.common().isUsable(later.hostAddress()));
+    }
+
+    @Test
+    void theAddressesOfAPendingPeerAreFreeOnceItIsForgotten() throws IOException {
+        Containers containers = open(false);
+        List<IpPrefix> all = List.of(OverlayNetwork.DEFAULT.prefix());
+        List<PendingPeer> pending =
+                new ArrayList<>(
+                        List.of(new PendingPeer(identity.key(), "old", List.of(), all, true)));
+        containers.avoid(() -> pending);
+        containers.settle(List.of(), 0);
+        assertNull(containers.hostAddress());
+
+        pending.clear();
+        containers.settle(List.of(), 0);
+
+        assertNotNull(containers.hostAddress());
     }
 
     private Containers open(boolean flat) throws IOException {

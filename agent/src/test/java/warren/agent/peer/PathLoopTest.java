@@ -48,6 +48,7 @@ class PathLoopTest {
             Objects.requireNonNull(ProbeKey.derive(PEER, publicKey(PEER), publicKey(OWN)));
     @TempDir private Path directory;
     private ProbeSocket socket;
+    private PathLoop paths;
 
     private static PrivateKey key(int seed) {
         byte[] bytes = new byte[32];
@@ -71,7 +72,7 @@ class PathLoopTest {
                         .withEndpoint(Endpoint.of(peer.address(), PORT))
                         .withAllowedIps(Topologies.allowedIps(PEER_ID));
         node.tunnel().apply(device.withPrivateKey(OWN).withPeers(List.of(known)));
-        PathLoop paths =
+        paths =
                 new PathLoop(
                         node,
                         TestNodes.CLUSTER,
@@ -116,6 +117,14 @@ class PathLoopTest {
         assertEquals(new Probe(request.length, 7, own), Probe.open(answers.getFirst(), key));
         assertEquals(0, answersTo(request));
         assertEquals(1, answersTo(new Probe(1400, 8, null).seal(key)));
+    }
+
+    @Test
+    void aPeerThatTheTunnelNoLongerHasIsNotAnswered() throws IOException {
+        node.tunnel().apply(DeviceConfig.unchanged().withPeer(PeerConfig.removal(publicKey(PEER))));
+        paths.observe(node.tunnel().state());
+
+        assertEquals(0, answersTo(new Probe(Probe.LENGTH, 7, null).seal(key)));
     }
 
     @Test

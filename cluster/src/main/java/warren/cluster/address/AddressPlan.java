@@ -88,7 +88,7 @@ public final class AddressPlan {
 
     private boolean ephemeral;
 
-    /// Those of the last call, because most calls pass the same members.
+    /// Cached, because most calls pass the same list of members as the previous call.
     private @Nullable PeerClaims peerClaims;
 
     public AddressPlan(OverlayNetwork network, NodeId self, RandomGenerator random) {
@@ -165,7 +165,7 @@ public final class AddressPlan {
         List<Member> members = List.copyOf(others);
         List<PendingPeer> pendingPeers = List.copyOf(pending.get());
         if (peerClaims == null || !peerClaims.isOf(members, pendingPeers)) {
-            peerClaims = new PeerClaims(network, members, pendingPeers);
+            peerClaims = new PeerClaims(network, self, members, pendingPeers);
         }
         return peerClaims;
     }

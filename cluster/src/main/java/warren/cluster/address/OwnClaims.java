@@ -143,7 +143,7 @@ final class OwnClaims {
     }
 
     AddressOwners owners(PeerClaims others) {
-        return others.ownersWith(self, asClaims());
+        return others.ownersWith(asClaims());
     }
 
     /// Gives up the claims that other nodes win. Before that, an address in use gets a

@@ -26,6 +26,7 @@ final class PeerClaims {
     }
 
     private final OverlayNetwork network;
+    private final NodeId self;
     private final List<Member> members;
     private final List<PendingPeer> pending;
     private final List<PeerClaim> all = new ArrayList<>();
@@ -35,8 +36,10 @@ final class PeerClaims {
     private List<Claim> ownClaims = List.of();
 
     /// @param members all other nodes
-    PeerClaims(OverlayNetwork network, List<Member> members, List<PendingPeer> pending) {
+    PeerClaims(
+            OverlayNetwork network, NodeId self, List<Member> members, List<PendingPeer> pending) {
         this.network = network;
+        this.self = self;
         this.pending = pending;
         this.members = members;
         for (Member member : members) {
@@ -54,7 +57,7 @@ final class PeerClaims {
     }
 
     /// The owners, given these claims and those of this node.
-    AddressOwners ownersWith(NodeId self, List<Claim> own) {
+    AddressOwners ownersWith(List<Claim> own) {
         if (owners == null || !own.equals(ownClaims)) {
             owners = AddressOwners.of(network, self, own, members);
             ownClaims = own;
@@ -171,9 +174,6 @@ final class PeerClaims {
     }
 
     private static boolean isPresent(Member member) {
-        return switch (member.state()) {
-            case ALIVE, SUSPECT -> true;
-            case DEAD, LEFT, FORGOTTEN -> false;
-        };
+        return member.state().isPresent();
     }
 }

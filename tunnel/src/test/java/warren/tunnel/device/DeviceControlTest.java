@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,12 @@ import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
 import warren.linux.testing.PrivateNetwork;
 import warren.linux.tun.Tun;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PublicKey;
 import warren.wireguard.Device;
 import warren.wireguard.JceAead;
+import warren.wireguard.Peer;
 
 @Tag("root")
 class DeviceControlTest {
@@ -42,12 +47,39 @@ class DeviceControlTest {
         try (PrivateNetwork network = PrivateNetwork.create("wtn-control")) {
             assertEquals(
                     List.of(new State(false, true, false), new State(true, true, true)),
-                    network.call(this::statesWhileComingUp));
+                    network.call(() -> statesWhileComingUp((_, _) -> {})));
+        }
+    }
+
+    /// The second route change falls into the pause between two checks of all endpoints.
+    @Test
+    void aSourceAddressLearnedDuringABurstOfRouteChangesIsForgotten() throws Exception {
+        Endpoint remote = Endpoint.of(IpAddress.parse("192.0.2.1"), 1);
+        Endpoint learned = new Endpoint(remote.address(), 1, 0, IpAddress.parse("192.0.2.2"), 1);
+        try (PrivateNetwork network = PrivateNetwork.create("wtn-control")) {
+            var _ =
+                    network.call(
+                            () ->
+                                    statesWhileComingUp(
+                                            (device, control) -> {
+                                                Peer peer =
+                                                        device.addPeer(
+                                                                PublicKey.ofHex("09".repeat(32)));
+                                                control.followRoutes();
+                                                peer.setEndpoint(learned, 0);
+                                                assertEquals(learned, peer.endpoint());
+
+                                                control.followRoutes();
+                                                long _ = control.onTimer();
+
+                                                assertEquals(remote, peer.endpoint());
+                                            }));
         }
     }
 
     /// Samples the state whenever the control reads its clock, as it does just before `Device.up`.
-    private List<State> statesWhileComingUp() throws ErrnoException {
+    private List<State> statesWhileComingUp(BiConsumer<Device, DeviceControl> onceUp)
+            throws ErrnoException {
         var timestamps = new StoredTimestamps(InstantSource.system(), directory);
         var device =
                 new Device(
@@ -77,6 +109,7 @@ class DeviceControlTest {
                             clock);
             tun.setUp(true);
             control.followInterface();
+            onceUp.accept(device, control);
         }
         return List.copyOf(states);
     }
