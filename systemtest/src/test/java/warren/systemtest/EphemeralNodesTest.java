@@ -113,6 +113,18 @@ final class EphemeralNodesTest {
 
     @Test
     @Order(4)
+    void anExpiredNodeIsListedAgainWhenOnlyItsTunnelReturns() {
+        lan.cable(RUNNER_HOST, false);
+        old.await("the runner is forgotten", agent -> agent.peers().size() == 1);
+
+        lan.cable(RUNNER_HOST, true);
+
+        server.awaitPing("c", RUNNER_ADDRESS);
+        old.awaitPing("c", RUNNER_ADDRESS);
+    }
+
+    @Test
+    @Order(5)
     void aVanishedNodeIsForgottenByBothReleases() {
         lan.cable(RUNNER_HOST, false);
 
@@ -129,7 +141,7 @@ final class EphemeralNodesTest {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void theNodeReturnsAndTheConflictIsReported() {
         lan.cable(RUNNER_HOST, true);
         runner.startAgent();

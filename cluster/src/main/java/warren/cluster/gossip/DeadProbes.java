@@ -47,10 +47,7 @@ final class DeadProbes {
 
     /// Pings a node that has answered outside the tunnel, if gossip has not found it yet.
     void probeAnswered(MemberEntry entry, long nowNanos) {
-        boolean firstContact =
-                entry.state == MemberState.SUSPECT
-                        && entry.incarnation == 0
-                        && roster.count(MemberState.ALIVE) == 0;
+        boolean firstContact = entry.isUnheard() && roster.count(MemberState.ALIVE) == 0;
         if ((entry.state.hasDied() || firstContact) && answers.take(nowNanos)) {
             detector.notifyState(entry, nowNanos);
         }

@@ -17,6 +17,7 @@ import warren.cluster.node.MemberState;
 ///   that receives packets from the node's tunnel restarts the countdown on all members
 ///   ([MemberTable#postponeExpiry]). Before the end, a few members ping the node, so that an idle
 ///   tunnel answers too.
+/// - Packets from a node that has already expired list it again.
 /// - The countdown pauses while this node may be the one that is cut off.
 /// - A dispute ([MemberEntry#isDisputed]) gets a countdown too, which starts with the pings.
 final class EphemeralExpiry {
@@ -111,8 +112,8 @@ final class EphemeralExpiry {
 
     /// Notes that the tunnel has received packets from a node.
     void tunnelReceived(MemberEntry entry, long nowNanos) {
-        if (entry.isDisputed()) {
-            table.settleDispute(entry, true, nowNanos);
+        if (entry.isDisputed() || (entry.hasExpired() && !entry.keptByTunnel)) {
+            table.relist(entry, nowNanos);
         }
         Countdown countdown = countdowns.get(entry);
         if (countdown != null && entry.state == MemberState.DEAD && countdown.needsPostponing()) {
@@ -144,14 +145,17 @@ final class EphemeralExpiry {
                 && roster.get(entry.id) == entry;
     }
 
+    /// Never starts a countdown, because [#tick] is iterating over them.
     private void advance(MemberEntry entry, Countdown countdown, int testers, long nowNanos) {
         if (countdown.incarnation != entry.incarnation) {
             countdown.restart(entry.incarnation);
         }
         countdown.elapsedNanos += TICK;
+        // A little early, because another member's countdown may end first.
+        entry.keptByTunnel &= countdown.timeoutNanos - countdown.elapsedNanos > TEST_INTERVAL;
         boolean ended = countdown.elapsedNanos >= countdown.timeoutNanos;
         if (ended && entry.isDisputed()) {
-            table.settleDispute(entry, false, nowNanos);
+            table.endDispute(entry);
         } else if (ended) {
             table.markForgotten(entry, nowNanos);
         } else if (countdown.isTestDue(entry.isDisputed()) && random.nextInt(testers) < TESTERS) {

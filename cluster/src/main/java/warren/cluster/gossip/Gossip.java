@@ -228,7 +228,7 @@ public final class Gossip {
         parts.table.extendCatchUp(nowNanos);
     }
 
-    /// Makes the tunnel to a node come up. Gossip itself contacts only its twelve ring peers.
+    /// Makes the tunnel to a node come up. Does nothing for a ring peer, which gets regular pings.
     public void connect(NodeId id, long nowNanos) {
         timers.begin(nowNanos);
         MemberEntry entry = roster.get(id);

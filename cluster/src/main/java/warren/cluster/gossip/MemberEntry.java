@@ -4,6 +4,7 @@ package warren.cluster.gossip;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -47,6 +48,10 @@ final class MemberEntry {
     /// [#isDisputed].
     int disputedIncarnation;
 
+    /// Whether the expiry of the dead node was postponed, and the timeout has not run out since. If
+    /// such a node is forgotten, an operator has decided that, so traffic does not list it again.
+    boolean keptByTunnel;
+
     /// Not null exactly while the state is SUSPECT.
     @Nullable Suspicion suspicion;
 
@@ -65,7 +70,8 @@ final class MemberEntry {
         return state.isPresent();
     }
 
-    /// Whether the node is suspect only because it is known from disk, and no news of it has come.
+    /// Whether the node is suspect only because no member has confirmed its record, as after a
+    /// restart of this node.
     boolean isUnheard() {
         return state == MemberState.SUSPECT && incarnation == 0;
     }
@@ -76,11 +82,29 @@ final class MemberEntry {
         return state == MemberState.SUSPECT && incarnation > 0;
     }
 
-    /// Whether the node is an expired ephemeral one that another member knows later news of. The
-    /// node may have vanished after that, or its tunnel may still work. Until [EphemeralExpiry]
-    /// has found out, `incarnation` stays below that member's, so our view does not override it.
+    /// Whether the node is ephemeral and forgotten.
+    boolean hasExpired() {
+        return state == MemberState.FORGOTTEN && record.isEphemeral();
+    }
+
+    /// Whether the node has expired here, while another member lists it with a later record or
+    /// incarnation. The node may have vanished since, or its tunnel may still work. Until
+    /// [EphemeralExpiry] has found out, `incarnation` stays below that member's, so our view does
+    /// not override it.
     boolean isDisputed() {
         return state == MemberState.FORGOTTEN && disputedIncarnation > incarnation;
+    }
+
+    /// Whether the node's claims overlap those of another node.
+    boolean sharesAddressesWith(NodeRecord other) {
+        for (Claim own : record.content().claims()) {
+            for (Claim theirs : other.content().claims()) {
+                if (own.prefix().overlaps(theirs.prefix())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /// The state for exchanging datagrams with the node; created on first use.

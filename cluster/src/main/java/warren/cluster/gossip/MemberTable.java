@@ -241,6 +241,7 @@ final class MemberTable {
         tree.changed(entry.id);
         restartDeadTime(entry, nowNanos);
         if (entry.record.isEphemeral()) {
+            entry.keptByTunnel = true;
             spreadUnlessStorm(entry);
         }
     }
@@ -250,19 +251,21 @@ final class MemberTable {
         outbox.on(new GossipEvent.MemberChanged(entry.snapshot(cluster)));
     }
 
-    /// Ends a dispute: the node is dead if its tunnel has answered, and otherwise stays forgotten.
-    void settleDispute(MemberEntry entry, boolean tunnelWorks, long nowNanos) {
+    /// Ends a dispute about a node whose tunnel has not answered. The node stays forgotten.
+    void endDispute(MemberEntry entry) {
         entry.incarnation = entry.disputedIncarnation;
-        if (tunnelWorks) {
-            transition(entry, MemberState.DEAD, nowNanos);
-        } else {
-            spread(entry);
-        }
+        spread(entry);
+    }
+
+    /// Lists an expired node as dead again, because its tunnel works.
+    void relist(MemberEntry entry, long nowNanos) {
+        entry.incarnation = Math.max(entry.incarnation, entry.disputedIncarnation);
+        transition(entry, MemberState.DEAD, nowNanos);
     }
 
     /// Raises the incarnation of a dead ephemeral node whose tunnel still works. Every member then
-    /// restarts the node's timeout. A member that has already forgotten the node lists it again,
-    /// and that member's FORGOTTEN rumour is outdated. Older releases follow the same transitions.
+    /// restarts the node's timeout. A member that has already forgotten the node starts a dispute,
+    /// and that member's FORGOTTEN rumour is outdated. An older release lists the node again.
     void postponeExpiry(MemberEntry entry, long nowNanos) {
         if (entry.incarnation < GossipLayout.MAX_INCARNATION) {
             diedAgain(entry, entry.incarnation + 1, nowNanos);
@@ -400,6 +403,10 @@ final class MemberTable {
 
     private void add(KnownNode node, NodeId by, boolean forward, long nowNanos) {
         KnownNode tombstone = dropped.tombstoneFor(node);
+        boolean fromDisk = by.equals(self.id) && node.incarnation() == 0;
+        if (tombstone == null && !fromDisk && seemsToHaveExpired(node)) {
+            tombstone = new KnownNode(node.record(), MemberState.FORGOTTEN, 0);
+        }
         if (tombstone != null) {
             addTombstone(tombstone, node, by, nowNanos);
             return;
@@ -419,6 +426,16 @@ final class MemberTable {
         if (forward && node.incarnation() > 0) {
             spreadRecord(entry);
         }
+    }
+
+    /// Whether an unknown node is ephemeral and not alive, and a running node claims some of its
+    /// addresses. The node has then probably expired before this node joined.
+    private boolean seemsToHaveExpired(KnownNode node) {
+        return node.record().isEphemeral()
+                && node.state() != MemberState.ALIVE
+                && (self.sharesAddressesWith(node.record())
+                        || roster.presentPeers().stream()
+                                .anyMatch(it -> it.sharesAddressesWith(node.record())));
     }
 
     /// Adds a tombstone in place of the node that a peer has offered. If the peer sees the node
@@ -447,9 +464,8 @@ final class MemberTable {
             transition(entry, MemberState.LEFT, nowNanos);
         } else {
             // An expired node is listed again only once it is seen alive.
-            boolean expired = entry.state == MemberState.FORGOTTEN && entry.record.isEphemeral();
-            boolean stays =
-                    expired || entry.state == node.state(); // forgotten again, after a restart
+            // Any other node may have been forgotten again, after a restart.
+            boolean stays = entry.hasExpired() || entry.state == node.state();
             if (!entry.state.isListed() && !stays) { // it has come back
                 transition(entry, MemberState.SUSPECT, nowNanos);
                 suspects.startTimeout(entry, nowNanos);
@@ -472,6 +488,7 @@ final class MemberTable {
             return;
         }
         roster.setState(entry, next);
+        entry.keptByTunnel &= next != MemberState.ALIVE;
         entry.sinceNanos = nowNanos;
         if (next != MemberState.SUSPECT) {
             suspects.remove(entry);
@@ -488,10 +505,12 @@ final class MemberTable {
     /// Removes a node that is not present from the table.
     void drop(MemberEntry entry) {
         if (!entry.state.isListed()) {
-            boolean expired = entry.state == MemberState.FORGOTTEN && entry.record.isEphemeral();
             dropped.add(
                     new DroppedMember(
-                            entry.id, entry.record.sequence(), entry.incarnation, expired));
+                            entry.id,
+                            entry.record.sequence(),
+                            entry.incarnation,
+                            entry.hasExpired()));
         }
         roster.remove(entry);
         rumours.drop(entry);

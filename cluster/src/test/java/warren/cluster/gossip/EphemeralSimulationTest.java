@@ -206,6 +206,40 @@ final class EphemeralSimulationTest {
         assertEquals(List.of(), everForgotten(permanent.get(1)), cluster::trace);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void anExpiredNodeWithAStoppedAgentIsListedAgainWhenItsTunnelAnswers(int permanentNodes) {
+        form(permanentNodes, 1, TIMEOUT);
+        MemoryNode runner = ephemeral.getFirst();
+        runner.crash();
+        pass(200);
+        cutOff(runner);
+        pass(300);
+        assertSeen(MemberState.FORGOTTEN, runner, permanent);
+
+        heal();
+        pass(40);
+
+        assertSeen(MemberState.DEAD, runner, permanent);
+    }
+
+    /// The returning group's FORGOTTEN rumour may arrive before the first postponement.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 6})
+    void aNodeWhoseAgentStopsAsAPartitionHealsStaysAMember(int secondsBefore) {
+        form(4, 1, TIMEOUT);
+        MemoryNode runner = ephemeral.getFirst();
+        cutOff(permanent.get(2), permanent.get(3));
+        pass(200);
+        runner.crash();
+        pass(secondsBefore);
+
+        heal();
+        pass(45);
+
+        assertSeen(MemberState.DEAD, runner, permanent);
+    }
+
     @Test
     void aForgottenRumourDoesNotExpireANodeWhoseAgentHasJustStopped() {
         form(2, 1, TIMEOUT);
