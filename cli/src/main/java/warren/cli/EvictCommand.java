@@ -5,9 +5,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
+import warren.control.api.Routes;
 import warren.control.text.UserText;
 
 /// `warren evict`: permanently removes a node from the cluster, and rotates the secret.
@@ -54,7 +56,25 @@ final class EvictCommand {
             }
         }
         SecretLockouts.warnAfterRotation(console);
+        warnOfForgotten(console);
         return Exit.DONE;
+    }
+
+    /// The evicted node may have added nodes that `warren peers` no longer shows.
+    private static void warnOfForgotten(Console console) {
+        List<NodeRef> forgotten;
+        try {
+            forgotten = console.agent().call(Routes.FORGOTTEN_NODES);
+        } catch (IOException _) { // earlier agents lack the route, and the eviction has succeeded
+            return;
+        }
+        if (!forgotten.isEmpty()) {
+            console.warn(
+                    "these forgotten nodes can still return; evict any that you do not recognise: "
+                            + forgotten.stream()
+                                    .map(it -> it.name() + " (" + it.id() + ")")
+                                    .collect(Collectors.joining(", ")));
+        }
     }
 
     private static boolean confirmed(String wanted, Console console) throws IOException {

@@ -94,6 +94,15 @@ final class SecretCommandsTest {
     }
 
     @Test
+    void anEvictionNamesTheForgottenNodesThatCanReturn() {
+        agent.answer("/v1/evict", 200, "{\"name\":\"bad\",\"id\":\"bb\"}");
+        agent.answer("/v1/secret", 200, DONE);
+        agent.answer("/v1/forgotten", 200, "[{\"name\":\"hidden\",\"id\":\"cc\"}]");
+        assertEquals(0, warren("evict", "bad", "--yes"));
+        assertTrue(text(err).contains("do not recognise: hidden (cc)"), text(err));
+    }
+
+    @Test
     void theStatusNamesWaitingAndEvictedNodes() {
         agent.answer("/v1/secret", 200, IN_PROGRESS);
         assertEquals(0, warren("secret", "status"));

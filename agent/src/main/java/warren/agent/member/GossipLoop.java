@@ -27,6 +27,7 @@ import warren.cluster.gossip.Gossip;
 import warren.cluster.gossip.GossipDrop;
 import warren.cluster.gossip.GossipEvent;
 import warren.cluster.join.JoinStep;
+import warren.cluster.node.DroppedMember;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -308,6 +309,19 @@ public final class GossipLoop implements KeyPublisher {
     /// Whether a node may get the newest secret although it proved only an older one.
     public boolean isMember(NodeId id) throws IOException {
         return loop.call(() -> gossip.isMember(id));
+    }
+
+    /// The node with this full ID, if it has expired, its tombstone is gone, and it is not evicted.
+    public @Nullable NodeId findDropped(String id) throws IOException {
+        return loop.call(gossip::droppedMembers).stream()
+                .filter(it -> it.expired() && it.id().toString().equals(id))
+                .map(DroppedMember::id)
+                .filter(
+                        it ->
+                                keyring().evictions().stream()
+                                        .noneMatch(eviction -> eviction.evicted().equals(it)))
+                .findFirst()
+                .orElse(null);
     }
 
     /// Whether a datagram has come through the tunnel after this time.

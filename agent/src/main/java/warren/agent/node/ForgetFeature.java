@@ -30,6 +30,14 @@ record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
         registry.addRoute(
                 Routes.FORGET, request -> forgetNamed(List.of(request.node())).getFirst());
         registry.addRoute(Routes.FORGET_MANY, this::forgetMany);
+        registry.addRoute(Routes.FORGOTTEN_NODES, _ -> forgottenNodes());
+    }
+
+    private List<NodeRef> forgottenNodes() {
+        return core.gossip().view().members().stream()
+                .filter(it -> it.state() == MemberState.FORGOTTEN)
+                .map(it -> new NodeRef(it.record().name(), it.id().toString()))
+                .toList();
     }
 
     private List<NodeRef> forgetMany(ForgetRequest request) throws IOException {

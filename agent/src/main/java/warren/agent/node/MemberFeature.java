@@ -13,6 +13,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.member.NodeLookup;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
 import warren.cluster.store.PendingPeer;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
@@ -50,6 +51,11 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
         if (pending != null) {
             core.gossip().secrets().evict(pending.id(), pending.name());
             return new NodeRef(pending.name(), pending.id().toString());
+        }
+        NodeId dropped = core.gossip().findDropped(request.node());
+        if (dropped != null) { // its name is no longer known
+            core.gossip().secrets().evict(dropped, dropped.toString());
+            return new NodeRef(dropped.toString(), dropped.toString());
         }
         Member member = NodeLookup.findToRemove(request.node(), core.gossip());
         core.gossip().secrets().evict(member.id(), member.record().name());

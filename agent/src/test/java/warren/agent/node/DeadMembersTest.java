@@ -81,6 +81,12 @@ class DeadMembersTest extends TwoPermanentNodes {
         assertEquals(List.of("n0", "n2"), forget(null, "n0", "n2", "n0"));
         pass(5);
         assertEquals(Map.of("a", "alive", "n1", "dead"), b.peerStates());
+        assertEquals(
+                List.of("n0", "n2"),
+                b.daemon().call(Routes.FORGOTTEN_NODES).stream()
+                        .map(NodeRef::name)
+                        .sorted()
+                        .toList());
     }
 
     @Test

@@ -223,6 +223,51 @@ class EphemeralNodesTest extends TwoPermanentNodes {
     }
 
     @Test
+    @Tag("long")
+    void aNodeWhoseTombstoneIsGoneCanBeEvictedByItsId() throws IOException {
+        Agent runner = runner(TIMEOUT);
+        NodeRequest id = new NodeRequest(runner.daemon().status().node().id());
+        agents.cutOff(runner);
+        pass(4000);
+
+        a.daemon().call(Routes.EVICT, id);
+        pass(10);
+        agents.unite();
+        pass(180);
+
+        assertEquals(Map.of("a", "alive"), b.peerStates());
+        assertEquals(1, runner.daemon().call(Routes.SECRET).epoch());
+        assertThrows(RefusedException.class, () -> a.daemon().call(Routes.EVICT, id));
+    }
+
+    @Test
+    void aNodeThatJoinedAfterTheExpiryKeepsAReusedAddress() throws IOException {
+        Agent c = agents.join("c", a);
+        Agent runner = runner(TIMEOUT);
+        agents.cutOff(c, runner);
+        pass(30);
+        runner.restart();
+        pass(20);
+        agents.destroy(runner);
+        pass(60);
+        Agent late = agents.joinEphemeral("late", a, TIMEOUT);
+        late.attach(ADDRESS);
+
+        agents.unite();
+
+        for (int second = 0; second < 100; second++) {
+            pass(1);
+            assertFalse(
+                    problems(late).contains("address-conflict"),
+                    "after " + second + " s, seed " + seed);
+        }
+        assertEquals(
+                Map.of("a", "alive", "b", "alive", "late", "alive"),
+                c.peerStates(),
+                "seed " + seed);
+    }
+
+    @Test
     void restartsOfAllAgentsDoNotPreventExpiry() throws IOException {
         agents.destroy(runner(Duration.ofMinutes(10)));
         for (int round = 0; round < 2; round++) {

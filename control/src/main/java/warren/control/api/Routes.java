@@ -106,6 +106,9 @@ public final class Routes {
     public static final Route<NodeRequest, NodeRef> FORGET =
             post("/v1/forget", object(NodeRequest.class), object(NodeRef.class), CHANGE_TIMEOUT);
 
+    public static final Route<Empty, List<NodeRef>> FORGOTTEN_NODES =
+            get("/v1/forgotten", array(NodeRef.class), QUICK);
+
     public static final Route<ForgetRequest, List<NodeRef>> FORGET_MANY =
             post(
                     "/v1/forget/many",
