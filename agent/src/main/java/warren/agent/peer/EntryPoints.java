@@ -21,8 +21,8 @@ import warren.websocket.Loopback;
 /// and used once a probe is answered there. Only replies count, because a firewall may block one
 /// direction.
 final class EntryPoints {
-    /// How many are used: live ones first, then those already in use, then in the order of their
-    /// IDs.
+    /// How many are used: live ones first, then this node's relays, then those already in use, then
+    /// in the order of their IDs. The others are [SpareEntryPoints].
     static final int MAX = 8;
 
     /// The probe interval, and how many unanswered probes make an entry point silent.
@@ -43,9 +43,9 @@ final class EntryPoints {
 
     private static final int MAX_TEST_PAUSES = 6;
 
-    /// While tests fail, the pause grows only in large clusters, by one step for this many peers.
-    /// A node then notices soon that the entry point is back, and all nodes together cause about
-    /// ten tests a second.
+    /// While tests fail, the pause grows only in large clusters, by one step for this many
+    /// [Entry#livePeers]. A node then notices soon that the entry point is back, and all nodes
+    /// together cause about ten tests a second.
     private static final int PEERS_PER_TEST_PAUSE = 50;
 
     /// A starting agent passes a test a little before it answers probes.
@@ -56,6 +56,10 @@ final class EntryPoints {
 
     /// How long an unused connection stays open.
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /// How long a former spare has to answer before another may replace it. Its test may have
+    /// reached a member that has taken over its URL.
+    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     interface Outbox {
         /// Probes the entry point at an endpoint.
@@ -82,12 +86,18 @@ final class EntryPoints {
         private boolean neededAsRelay;
         private long usedNanos;
         private long udpNanos;
+        private long keptUntilNanos;
+
+        /// The most peers that were alive at once since the entry point last worked. Its other
+        /// clients look dead while it is down, but they test it too.
+        private int livePeers;
 
         Entry(Peer peer, long nowNanos) {
             this.peer = peer;
             this.probeNanos = nowNanos;
             this.testNanos = nowNanos;
             this.udpNanos = nowNanos;
+            this.keptUntilNanos = nowNanos;
         }
 
         boolean isSilent() {
@@ -108,26 +118,37 @@ final class EntryPoints {
     }
 
     private final Outbox outbox;
+    private final SpareEntryPoints spares;
     private final Map<NodeId, Entry> entries = new TreeMap<>();
     private WebSockets.Needs needs = new WebSockets.Needs(Set.of(), Set.of());
+    private List<NodeId> ownRelays = List.of();
+    private boolean searching;
+    private int livePeers;
     private int failing;
     private long alertUntilNanos;
 
     EntryPoints(Outbox outbox, long nowNanos) {
         this.outbox = outbox;
+        this.spares = new SpareEntryPoints(outbox, nowNanos);
         this.alertUntilNanos = nowNanos;
     }
 
     /// @param peers in the order of their IDs
-    void update(Collection<Peer> peers, long nowNanos) {
-        List<Peer> chosen =
+    /// @param relays those in this node's record. After a restart, they tell which entry points
+    ///     worked last
+    void update(Collection<Peer> peers, List<NodeId> relays, long nowNanos) {
+        ownRelays = relays;
+        livePeers = (int) peers.stream().filter(it -> it.endpoints().alive()).count();
+        List<Peer> ranked =
                 peers.stream()
                         .filter(it -> it.endpoints().entryPoint())
                         .sorted(
                                 Comparator.comparing((Peer it) -> !it.endpoints().alive())
+                                        .thenComparing(it -> !relays.contains(it.id()))
                                         .thenComparing(it -> !entries.containsKey(it.id())))
-                        .limit(MAX)
                         .toList();
+        List<Peer> chosen = ranked.subList(0, Math.min(MAX, ranked.size()));
+        spares.update(ranked.subList(chosen.size(), ranked.size()), nowNanos);
         entries.values().removeIf(it -> !chosen.contains(it.peer));
         chosen.forEach(it -> entries.computeIfAbsent(it.id(), _ -> new Entry(it, nowNanos)));
     }
@@ -173,6 +194,8 @@ final class EntryPoints {
             entry.passedNanos = nowNanos;
             entry.probeNanos = nowNanos;
             entry.unanswered = Math.min(entry.unanswered, SILENT + 1);
+        } else {
+            spares.passed(entryPoint);
         }
     }
 
@@ -183,6 +206,7 @@ final class EntryPoints {
         if (!entries.isEmpty()) {
             noteFailures(peers, nowNanos);
         }
+        searchSpares(peers, nowNanos);
         for (Entry entry : entries.values()) {
             entry.neededAsRelay = isNeededAsRelay(entry.peer, peers);
             connect(entry, peers, nowNanos);
@@ -198,6 +222,38 @@ final class EntryPoints {
             }
         }
         needs = new WebSockets.Needs(connected, missed);
+    }
+
+    /// Replaces silent entry points with spares that accept connections. That is needed only while
+    /// gossip cannot tell which of them are alive.
+    private void searchSpares(Collection<Peer> peers, long nowNanos) {
+        searching =
+                !spares.isEmpty()
+                        && entries.values().stream()
+                                .allMatch(it -> it.isSilent() && !it.peer.endpoints().alive())
+                        && peers.stream().noneMatch(EntryPoints::provesUdp);
+        if (!searching) {
+            return;
+        }
+        int testers = entries.values().stream().mapToInt(it -> it.livePeers).max().orElse(0);
+        spares.test(testPauses(testers) * TEST_NANOS, nowNanos);
+        for (Entry entry : List.copyOf(entries.values())) {
+            boolean kept =
+                    ownRelays.contains(entry.peer.id()) || entry.keptUntilNanos - nowNanos > 0;
+            Peer found = kept ? null : spares.exchange(entry.peer, nowNanos);
+            if (found != null) {
+                Entry next = new Entry(found, nowNanos);
+                next.unanswered = SILENT + 1;
+                next.keptUntilNanos = nowNanos + TURN_NANOS;
+                next.livePeers = testers;
+                entries.remove(entry.peer.id());
+                entries.put(found.id(), next);
+            }
+        }
+    }
+
+    private static int testPauses(int livePeers) {
+        return Math.clamp(livePeers / PEERS_PER_TEST_PAUSE, 1, MAX_TEST_PAUSES);
     }
 
     /// Whether this node reaches the entry point only through another relay, and so cannot register
@@ -241,16 +297,15 @@ final class EntryPoints {
         } else if (nowNanos - entry.usedNanos >= LINGER_NANOS) {
             entry.connected = false;
         }
+        boolean works = entry.unanswered == 0 && !isFailing(entry.peer);
+        entry.livePeers = works ? livePeers : Math.clamp(entry.livePeers, livePeers, peers.size());
         if (!needed) {
             entry.tests = 0;
             entry.passed = false;
             entry.testNanos = nowNanos;
         } else if (entry.testNanos - nowNanos <= 0) {
             outbox.test(entry.peer.id(), entry.isSilent() && entry.passed && entry.connected);
-            int limit =
-                    entry.lastTestPassed
-                            ? MAX_TEST_PAUSES
-                            : Math.clamp(peers.size() / PEERS_PER_TEST_PAUSE, 1, MAX_TEST_PAUSES);
+            int limit = entry.lastTestPassed ? MAX_TEST_PAUSES : testPauses(entry.livePeers);
             entry.lastTestPassed = false;
             entry.tests = Math.min(entry.tests + 1, limit);
             entry.testNanos = nowNanos + entry.tests * TEST_NANOS;
@@ -290,7 +345,7 @@ final class EntryPoints {
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.
     long dueNanos(long otherwise) {
-        long due = otherwise;
+        long due = searching ? Deadlines.earlier(otherwise, spares.dueNanos()) : otherwise;
         for (Entry entry : entries.values()) {
             due = entry.checking ? Deadlines.earlier(due, entry.probeNanos) : due;
         }

@@ -127,7 +127,7 @@ final class PathFinder {
                             member.id(), _ -> new Peer(next, member, relayEndpoints, nowNanos))
                     .update(next, member, Deadlines.later(trustKnownNanos, nowNanos), nowNanos);
         }
-        entryPoints.update(peers.values(), nowNanos);
+        entryPoints.update(peers.values(), next.relays(), nowNanos);
         if (before != null
                 && !before.underlay().ownAddresses().equals(next.underlay().ownAddresses())) {
             relays.reregister(nowNanos); // this node has moved, and must register its new address

@@ -24,7 +24,8 @@ class EntryPointsTest implements EntryPoints.Outbox {
     private final List<Peer> peers = new ArrayList<>();
     private final Set<NodeId> tested = new HashSet<>();
     private long nowNanos;
-    private boolean listening;
+    private final Set<NodeId> listening = new HashSet<>();
+    private final List<NodeId> running = new ArrayList<>();
     private int tests;
     private int rejoins;
 
@@ -37,20 +38,41 @@ class EntryPointsTest implements EntryPoints.Outbox {
     @Override
     public void test(NodeId entryPoint, boolean rejoin) {
         tests++;
+        running.add(entryPoint);
         tested.add(entryPoint);
         rejoins += rejoin ? 1 : 0;
     }
 
-    private void startWithPeers(int count) {
+    /// @param alive how many peers were alive until the entry point stopped
+    private void startWithPeers(int count, int alive) {
         Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
         for (int i = 1; i <= count; i++) {
             var member =
                     new PeerEndpoints(
-                            new NodeId(0, i), false, List.of(), List.of(), null, List.of(), i == 1);
+                            new NodeId(0, i),
+                            i <= alive,
+                            List.of(),
+                            List.of(),
+                            null,
+                            List.of(),
+                            i == 1);
             peers.add(new Peer(topology, member, new RelayEndpoints(), 0));
         }
-        entryPoints.update(peers, 0);
+        entryPoints.update(peers, List.of(), 0);
+        pass(1);
+        peers.forEach(it -> it.update(topology, SimulatedGossip.suspected(it.endpoints()), 0, 0));
+        entryPoints.update(peers, List.of(), nowNanos);
         pass(200);
+    }
+
+    /// Returns the last of them.
+    private NodeId startWithDeadEntryPoints(int count, List<NodeId> ownRelays) {
+        Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
+        for (int i = 1; i <= count; i++) {
+            peers.add(new Peer(topology, entryPoint(i, false), new RelayEndpoints(), 0));
+        }
+        entryPoints.update(peers, ownRelays, 0);
+        return peers.getLast().id();
     }
 
     /// Resets the counters first.
@@ -58,19 +80,20 @@ class EntryPointsTest implements EntryPoints.Outbox {
         tests = 0;
         rejoins = 0;
         for (int i = 0; i < seconds; i++) {
-            int before = tests;
+            running.clear();
             entryPoints.run(peers, nowNanos);
             nowNanos += TimeUnit.SECONDS.toNanos(1);
-            if (listening && tests > before) {
-                entryPoints.passed(ENTRY, nowNanos);
-            }
+            running.stream()
+                    .filter(listening::contains)
+                    .forEach(it -> entryPoints.passed(it, nowNanos));
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 12", "100, 6", "1000, 2"})
-    void onlyLargeClustersTestAStoppedEntryPointRarely(int peerCount, int testsPerMinute) {
-        startWithPeers(peerCount);
+    @CsvSource({"3, 3, 12", "100, 100, 6", "1000, 1000, 2", "1000, 3, 12", "1000, 0, 12"})
+    void onlyLargeClustersTestAStoppedEntryPointRarely(
+            int peerCount, int alive, int testsPerMinute) {
+        startWithPeers(peerCount, alive);
         pass(60);
         assertEquals(testsPerMinute, tests);
     }
@@ -82,13 +105,53 @@ class EntryPointsTest implements EntryPoints.Outbox {
         for (int i = 1; i <= last; i++) {
             peers.add(new Peer(topology, entryPoint(i, i == last), new RelayEndpoints(), 0));
         }
-        entryPoints.update(peers, 0);
+        entryPoints.update(peers, List.of(), 0);
 
         peers.getLast().update(topology, entryPoint(last, false), 0, 0);
-        entryPoints.update(peers, 0);
+        entryPoints.update(peers, List.of(), 0);
         pass(60);
 
         assertTrue(tested.contains(new NodeId(0, last)), tested::toString);
+    }
+
+    @Test
+    void aRestartedNodeFirstTriesTheEntryPointThatItUsed() {
+        listening.add(startWithDeadEntryPoints(1000, List.of(new NodeId(0, 1000))));
+        pass(8);
+        assertEquals(listening, entryPoints.needs().connected());
+    }
+
+    @Test
+    void deadEntryPointsDoNotHideOneThatThisNodeNeverUsed() {
+        listening.add(startWithDeadEntryPoints(40, List.of(ENTRY)));
+        pass(12);
+        assertEquals(listening, entryPoints.needs().connected());
+
+        entryPoints.update(peers, List.of(ENTRY), nowNanos);
+        pass(1);
+        assertEquals(listening, entryPoints.needs().connected());
+    }
+
+    /// Each replacement of an entry point took over its URL, so all tests pass.
+    @Test
+    void entryPointsThatShareAUrlTakeTurns() {
+        startWithDeadEntryPoints(24, List.of());
+        peers.forEach(it -> listening.add(it.id()));
+        Set<NodeId> connectedOnce = new HashSet<>();
+        for (int i = 0; i < 40; i++) {
+            pass(1);
+            assertTrue(entryPoints.needs().connected().size() <= EntryPoints.MAX);
+            connectedOnce.addAll(entryPoints.needs().connected());
+        }
+        assertEquals(listening, connectedOnce);
+    }
+
+    @Test
+    void theSearchTestsEveryEntryPointAtALimitedRate() {
+        startWithDeadEntryPoints(1000, List.of());
+        pass(130);
+        assertEquals(1000, tested.size());
+        assertTrue(tests <= 10 * 130, tests + " tests");
     }
 
     private static PeerEndpoints entryPoint(int id, boolean alive) {
@@ -98,8 +161,8 @@ class EntryPointsTest implements EntryPoints.Outbox {
 
     @Test
     void rejoinsSoonAfterTheEntryPointReturnsAndThenBacksOff() {
-        startWithPeers(3);
-        listening = true;
+        startWithPeers(3, 3);
+        listening.add(ENTRY);
         pass(10);
         assertEquals(1, rejoins);
         pass(200);
