@@ -138,22 +138,23 @@ final class PathFinder {
     /// Takes the tunnel's peers, and updates the snapshot at once.
     void observe(Map<NodeId, PeerState> states, Instant now, long nowNanos) {
         relayEndpoints.clear();
-        for (Peer peer : peers.values()) {
-            peer.endpoints().direct().forEach(at -> relayEndpoints.add(peer.id(), at));
-            if (peer.endpoints().entryPoint()) {
-                relayEndpoints.add(peer.id(), Loopback.Role.TUNNEL.endpoint(peer.id().low()));
-            }
-        }
-        states.forEach(
-                (id, state) -> {
-                    if (state.endpoint() != null) {
-                        relayEndpoints.add(id, state.endpoint());
-                    }
-                });
+        peers.values().forEach(peer -> addRelayEndpoints(peer.endpoints(), states.get(peer.id())));
         peers.values().forEach(peer -> peer.observe(states.get(peer.id()), now, nowNanos));
         changed |= renew(nowNanos);
         if (changed) {
             snapshot = describe(nowNanos);
+        }
+    }
+
+    private void addRelayEndpoints(PeerEndpoints member, @Nullable PeerState state) {
+        NodeId id = member.id();
+        member.direct().forEach(at -> relayEndpoints.add(id, at, member.alive()));
+        if (member.entryPoint()) {
+            relayEndpoints.add(id, Loopback.Role.TUNNEL.endpoint(id.low()), member.alive());
+        }
+        Endpoint current = state == null ? null : state.endpoint();
+        if (current != null && !member.direct().contains(current)) {
+            relayEndpoints.add(id, current, member.alive());
         }
     }
 

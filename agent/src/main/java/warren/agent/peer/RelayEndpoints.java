@@ -11,21 +11,34 @@ import warren.tunnel.relay.RelayOptions;
 import warren.websocket.Loopback;
 
 /// Knows at which endpoints members would run their relays, and so which paths are relayed.
+/// Several members can have the same address, as when a new machine gets that of a dead one. The
+/// relay then belongs to the member that has answered there, or else to a live one.
 /// Confined to the `paths` loop.
 final class RelayEndpoints {
     private final Map<Endpoint, NodeId> members = new HashMap<>();
+    private final Map<Endpoint, NodeId> confirmed = new HashMap<>();
 
     /// The endpoint of the relay of a member that is reached at `tunnel`.
     @CanIgnoreReturnValue
-    Endpoint add(NodeId member, Endpoint tunnel) {
+    Endpoint add(NodeId member, Endpoint tunnel, boolean alive) {
         Endpoint relay =
                 PathKind.ofLoopback(tunnel) == PathKind.WEBSOCKET
                         ? Loopback.relayOf(tunnel)
                         : Endpoint.of(tunnel.address(), RelayOptions.PORT);
         if (!relay.equals(tunnel.withoutSource())) { // or the member is itself behind that relay
-            members.put(relay, member);
+            if (alive) {
+                members.put(relay, member);
+            } else {
+                members.putIfAbsent(relay, member);
+            }
         }
         return relay;
+    }
+
+    /// Sets the relays that answer this node's registrations. [#clear] keeps them.
+    void confirm(Map<NodeId, Endpoint> usable) {
+        confirmed.clear();
+        usable.forEach((member, at) -> confirmed.put(at, member));
     }
 
     void clear() {
@@ -33,6 +46,7 @@ final class RelayEndpoints {
     }
 
     @Nullable NodeId memberAt(Endpoint endpoint) {
-        return members.get(endpoint);
+        NodeId member = members.get(endpoint);
+        return member == null ? null : confirmed.getOrDefault(endpoint, member);
     }
 }

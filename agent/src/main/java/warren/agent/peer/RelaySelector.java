@@ -79,9 +79,11 @@ final class RelaySelector {
         wanted.retainAll(peers.keySet());
         Map<NodeId, Endpoint> at = new HashMap<>();
         for (NodeId each : wanted) {
-            Summary relay = Objects.requireNonNull(peers.get(each)).summary();
+            Peer peer = Objects.requireNonNull(peers.get(each));
+            Summary relay = peer.summary();
             if (relay.isDirect() && relay.kind() != PathKind.WEBSOCKET_CLIENT) {
-                at.put(each, endpoints.add(each, Objects.requireNonNull(relay.at())));
+                Endpoint tunnel = Objects.requireNonNull(relay.at());
+                at.put(each, endpoints.add(each, tunnel, peer.endpoints().alive()));
             }
         }
         relays.want(wanted, at, entryPoints, nowNanos);
@@ -90,6 +92,7 @@ final class RelaySelector {
         announced =
                 relays.choose(announced.stream().filter(allowed::contains).toList(), candidates);
         usable = relays.usable();
+        endpoints.confirm(usable);
     }
 
     List<Endpoint> relaysTo(NodeId self, Peer peer) {

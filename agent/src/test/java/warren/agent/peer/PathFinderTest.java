@@ -12,8 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.map.LocalNat;
 import warren.agent.map.PathSnapshot;
 import warren.cluster.node.NodeId;
@@ -142,6 +145,51 @@ class PathFinderTest {
         assertTrue(Objects.requireNonNull(news.paths().get(OPEN)).nat(), "needs keepalives");
         assertEquals(Map.of(PEER, RELAY), choices());
         assertEquals(OPEN, Topologies.relay(news, PEER));
+    }
+
+    /// After a restart, the running member is not listed as alive yet.
+    @ParameterizedTest
+    @CsvSource({"0, true", "9, true", "0, false", "9, false"})
+    void aRelayIsNotAttributedToADeadMemberWithTheSameAddress(int deadId, boolean listedAlive) {
+        NodeId dead = new NodeId(0, deadId);
+        PeerEndpoints open = Topologies.member(OPEN, List.of(TUNNEL), List.of());
+        List<PeerEndpoints> members =
+                List.of(
+                        listedAlive ? open : SimulatedGossip.suspected(open),
+                        Topologies.member(PEER, List.of(), List.of(OPEN)),
+                        SimulatedGossip.suspected(
+                                Topologies.member(dead, List.of(TUNNEL), List.of())));
+        finder.updateTopology(Topologies.of(SELF, OWN.address(), List.of(), members), nowNanos);
+        pass(3);
+
+        Map<NodeId, PeerState> states = new TreeMap<>();
+        for (NodeId id : List.of(OPEN, dead)) {
+            states.put(
+                    id,
+                    new PeerState(key(id), PresharedKey.none(), TUNNEL, null, 0, 0, 0, List.of()));
+        }
+        finder.observe(states, Instant.EPOCH.plusNanos(nowNanos), nowNanos);
+
+        assertEquals(OPEN, Topologies.relay(finder.snapshot(), PEER));
+    }
+
+    /// The tunnel outlives the agent, so it can use a relay at which the new agent has not
+    // registered.
+    @ParameterizedTest
+    @CsvSource({"0", "9"})
+    void aRelayThatHasNotAnsweredIsAttributedToTheLiveMember(int deadId) {
+        PeerEndpoints dead = Topologies.member(new NodeId(0, deadId), List.of(TUNNEL), List.of());
+        List<PeerEndpoints> members =
+                List.of(
+                        Topologies.member(OPEN, List.of(TUNNEL), List.of()),
+                        Topologies.member(PEER, List.of(), List.of(OPEN)),
+                        SimulatedGossip.suspected(dead));
+        finder.updateTopology(Topologies.of(SELF, OWN.address(), List.of(), members), 0);
+
+        var state = new PeerState(key(PEER), PresharedKey.none(), RELAY, null, 1, 1, 0, List.of());
+        finder.observe(Map.of(PEER, state), Instant.EPOCH, 0);
+
+        assertEquals(OPEN, Topologies.relay(finder.snapshot(), PEER));
     }
 
     @Test

@@ -60,8 +60,8 @@ class RelaySelectorTest {
             boolean usesUdp, boolean registeredByUdp) {
         NodeId entry = new NodeId(0, 1);
         RelayEndpoints endpoints = new RelayEndpoints();
-        Endpoint udp = endpoints.add(entry, Endpoint.of(IpAddress.v4(1), 51820));
-        Endpoint webSocket = endpoints.add(entry, Loopback.Role.TUNNEL.endpoint(entry.low()));
+        Endpoint udp = endpoints.add(entry, Endpoint.of(IpAddress.v4(1), 51820), true);
+        Endpoint webSocket = endpoints.add(entry, Loopback.Role.TUNNEL.endpoint(entry.low()), true);
         Endpoint registered = registeredByUdp ? udp : webSocket;
         Relays relays = new Relays();
         relays.want(Set.of(entry), Map.of(entry, registered), Set.of(), 0);
