@@ -123,9 +123,13 @@ final class PathFinder {
                 .retainAll(
                         next.members().stream().map(PeerEndpoints::id).collect(Collectors.toSet()));
         for (PeerEndpoints member : next.members()) {
-            peers.computeIfAbsent(
-                            member.id(), _ -> new Peer(next, member, relayEndpoints, nowNanos))
-                    .update(next, member, Deadlines.later(trustKnownNanos, nowNanos), nowNanos);
+            Peer peer =
+                    peers.computeIfAbsent(
+                            member.id(), _ -> new Peer(next, member, relayEndpoints, nowNanos));
+            if (member.alive() && !peer.endpoints().alive()) {
+                relays.revived(member.id(), nowNanos);
+            }
+            peer.update(next, member, Deadlines.later(trustKnownNanos, nowNanos), nowNanos);
         }
         entryPoints.update(peers.values(), next.relays(), nowNanos);
         if (before != null

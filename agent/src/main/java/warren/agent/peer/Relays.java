@@ -89,6 +89,16 @@ final class Relays {
         entries.values().forEach(entry -> entry.dueNanos = nowNanos);
     }
 
+    /// Ends the backoff for a relay whose member is alive again. After a long partition the relay
+    /// has dropped the registration, and the next probe could be 25 s away.
+    void revived(NodeId relay, long nowNanos) {
+        Entry entry = entries.get(relay);
+        if (entry != null && entry.unanswered > TRIES) {
+            entry.unanswered = TRIES + 1;
+            entry.dueNanos = nowNanos;
+        }
+    }
+
     /// Returns the relays to probe now.
     Map<NodeId, Endpoint> dueProbes(long nowNanos) {
         Map<NodeId, Endpoint> due = new HashMap<>();

@@ -214,6 +214,27 @@ class PathFinderTest {
     }
 
     @Test
+    void registersAtOnceWhenARelayReturnsFromALongPartition() {
+        know(true);
+        pass(3);
+        List<PeerEndpoints> dead =
+                finder.peers().stream()
+                        .map(it -> SimulatedGossip.suspected(it.endpoints()))
+                        .toList();
+        finder.updateTopology(Topologies.of(SELF, OWN.address(), List.of(), dead), nowNanos);
+        for (int i = 0; i < 100; i++) {
+            nowNanos += TimeUnit.SECONDS.toNanos(25);
+            long _ = finder.run(nowNanos);
+        }
+        asked.clear();
+
+        know(true);
+        long _ = finder.run(nowNanos);
+
+        assertTrue(asked.containsValue(RELAY), asked::toString);
+    }
+
+    @Test
     void aRelayThatLeftIsNotProbed() {
         know(true);
         pass(3);
