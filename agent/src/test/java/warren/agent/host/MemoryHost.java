@@ -65,6 +65,8 @@ public final class MemoryHost implements Host {
     private @Nullable JoinHandler joinHandler;
     private boolean losesWelcomes;
     private boolean relayPortTaken;
+    private @Nullable Path relayDirectory;
+    private @Nullable Path webSocketDirectory;
     private Set<Integer> reservedPorts = Set.of();
     private boolean dropsPings;
     private boolean portTaken;
@@ -339,6 +341,12 @@ public final class MemoryHost implements Host {
         return open.own;
     }
 
+    /// The low half of this node's ID; 0 while its agent is stopped.
+    long nodeNumber() {
+        Gossiping open = sockets.get(Gossip.PORT);
+        return open == null ? 0 : open.own.low();
+    }
+
     boolean has(IpAddress wanted) {
         return kernel.snapshot().addresses().stream()
                 .anyMatch(assigned -> assigned.address().equals(wanted));
@@ -349,7 +357,16 @@ public final class MemoryHost implements Host {
         if (relayPortTaken) {
             throw new IOException("Address already in use");
         }
+        relayDirectory = directory;
         return true;
+    }
+
+    @Nullable Path relayDirectory() {
+        return relayDirectory;
+    }
+
+    @Nullable Path webSocketDirectory() {
+        return webSocketDirectory;
     }
 
     public void takeRelayPort() {
@@ -358,6 +375,7 @@ public final class MemoryHost implements Host {
 
     @Override
     public boolean webSocket(Path directory) {
+        webSocketDirectory = directory;
         return true;
     }
 
@@ -366,12 +384,12 @@ public final class MemoryHost implements Host {
         if (url.address() == null) {
             throw new IOException("unknown host");
         }
-        return network.dial(this, url.address());
+        return network.dial(this, url.address(), true);
     }
 
     @Override
     public JoinConnection dial(InetAddress to, int port) throws IOException {
-        return network.dial(this, IpAddress.of(to));
+        return network.dial(this, IpAddress.of(to), false);
     }
 
     /// Opens a connection to this host's join port.

@@ -44,6 +44,7 @@ public final class MemoryNetwork {
     private BiPredicate<MemoryHost, MemoryHost> connected = (_, _) -> true;
     private int mtu = 1500;
     private @Nullable MemoryHost vxlanBlocked;
+    private @Nullable MemoryInternet internet;
     private boolean tcpBlocked;
     private int largestTunnelPacket = Integer.MAX_VALUE;
 
@@ -51,11 +52,18 @@ public final class MemoryNetwork {
         this.random = new Random(seed);
     }
 
+    /// Gives each machine that is added from now on a link of its own.
+    public MemoryInternet useInternet() {
+        internet = new MemoryInternet(this);
+        return internet;
+    }
+
     /// Adds a machine to the LAN.
     public MemoryHost add() {
         int number = hosts.size() + 1;
         IpAddress address = IpAddress.parse("192.168." + number / 250 + "." + (1 + number % 250));
-        MemoryHost host = new MemoryHost(this, address, LAN);
+        IpPrefix link = internet == null ? LAN : IpPrefix.of(address);
+        MemoryHost host = new MemoryHost(this, address, link);
         hosts.put(address, host);
         return host;
     }
@@ -90,6 +98,10 @@ public final class MemoryNetwork {
         tcpBlocked = true;
     }
 
+    boolean isConnected(MemoryHost from, MemoryHost to) {
+        return connected.test(from, to);
+    }
+
     VirtualTime time() {
         return time;
     }
@@ -116,6 +128,10 @@ public final class MemoryNetwork {
     ///
     /// @param arrival runs on the receiving machine
     void carry(MemoryHost from, IpAddress to, int bytes, Consumer<MemoryHost> arrival) {
+        if (internet != null) {
+            internet.carry(from, to, bytes, arrival);
+            return;
+        }
         MemoryHost target = tunnelled(from, to);
         if (target != null) {
             PublicKey sender = key(from);
@@ -150,6 +166,10 @@ public final class MemoryNetwork {
     ///
     /// @param relay whether the sender is its host's relay
     void probe(MemoryHost from, boolean relay, Endpoint to, byte[] payload) {
+        if (internet != null) {
+            internet.probe(from, relay, to, payload);
+            return;
+        }
         MemoryHost target = hosts.get(to.address());
         boolean atRelay = to.port() == RelayOptions.PORT;
         if (target != null
@@ -237,11 +257,12 @@ public final class MemoryNetwork {
     }
 
     /// Connects on the underlay, or through the tunnel if `to` is a node address.
-    JoinConnection dial(MemoryHost from, IpAddress to) throws IOException {
+    JoinConnection dial(MemoryHost from, IpAddress to, boolean https) throws IOException {
         MemoryHost target = hosts.get(to);
         if (target != null
                 && connected.test(from, target)
                 && connected.test(target, from)
+                && (internet == null || internet.passesTcp(from, target, https))
                 && !tcpBlocked) {
             return target.accept(from.address());
         }

@@ -258,6 +258,11 @@ public final class FakeTunnel implements Tunnel {
         return best;
     }
 
+    public @Nullable PeerState peer(@Nullable PublicKey key) {
+        Peer known = peers.get(key);
+        return known == null ? null : known.state();
+    }
+
     public @Nullable Endpoint endpoint(PublicKey peer) {
         Peer known = peers.get(peer);
         return known == null ? null : known.endpoint;
