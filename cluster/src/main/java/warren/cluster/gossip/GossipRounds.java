@@ -3,6 +3,7 @@ package warren.cluster.gossip;
 
 import java.util.ArrayList;
 import java.util.List;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.WireWriter;
 
 /// Sends rumours to a few ring peers as long as rumours are queued. Works in rounds, so that
@@ -35,9 +36,9 @@ final class GossipRounds {
         Rumours rumours = context.rumours();
         int peers = rumours.size() > GossipLayout.STORM ? GossipLayout.STORM_FANOUT : 0;
         peers = Math.max(GossipLayout.GOSSIP_FANOUT, peers);
-        List<MemberEntry> ring = new ArrayList<>(roster.ring());
-        ring.removeIf(entry -> entry.isNew || entry.hasGoneSilent());
-        for (MemberEntry peer : Roster.sample(peers, ring, null, context.random())) {
+        List<MemberEntry> targets = new ArrayList<>(candidates());
+        targets.removeIf(entry -> entry.isNew || entry.hasGoneSilent());
+        for (MemberEntry peer : Roster.sample(peers, targets, null, context.random())) {
             if (!rumours.isEmpty()) {
                 WireWriter body = new WireWriter(Gossip.MAX_DATAGRAM);
                 context.sender().sendWithUpdates(peer, GossipLayout.GOSSIP, 0, body);
@@ -46,5 +47,19 @@ final class GossipRounds {
         if (!rumours.isEmpty() && !roster.ring().isEmpty()) {
             schedule();
         }
+    }
+
+    /// The ring, unless it has too few live peers although there are more. For example, after a
+    /// restart among hundreds of vanished members, those members fill the ring until they time out.
+    private List<MemberEntry> candidates() {
+        int aliveInRing = 0;
+        for (MemberEntry entry : roster.ring()) {
+            aliveInRing += entry.state == MemberState.ALIVE ? 1 : 0;
+        }
+        return aliveInRing >= Math.min(GossipLayout.GOSSIP_FANOUT, roster.count(MemberState.ALIVE))
+                ? roster.ring()
+                : roster.presentPeers().stream()
+                        .filter(it -> it.state == MemberState.ALIVE)
+                        .toList();
     }
 }

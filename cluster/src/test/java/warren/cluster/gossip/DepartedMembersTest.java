@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import warren.cluster.node.Claim;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
@@ -22,6 +23,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.RecordJudge;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// Dead members and tombstones neither pile up nor get in the way of live members.
 @ExtendWith(FastCurves.class)
@@ -77,6 +79,22 @@ final class DepartedMembersTest {
         assertAgreementWithin(15);
         cluster.run(60 * SECOND);
         assertEquals(0, cluster.falseDeaths(), cluster::explain);
+    }
+
+    @Test
+    void rumoursReachALivePeerWhileUnheardMembersFillTheRing() {
+        twoNodesAmong(List.of());
+        List<KnownNode> vanished = members(400, MemberState.ALIVE);
+        cluster.nodes().forEach(node -> node.gossip().restore(vanished, cluster.now()));
+        MemoryNode node = cluster.nodes().getFirst();
+
+        node.claim(new Claim(IpPrefix.parse("10.100.7.0/26"), 1));
+        cluster.run(2 * SECOND);
+
+        assertEquals(
+                node.gossip().own(),
+                cluster.nodes().getLast().gossip().member(node.id()).record(),
+                "seed " + seed);
     }
 
     @Test
