@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Identity;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireguardKeys;
@@ -36,6 +37,10 @@ public final class KeyNotices {
     /// Stretches the last retry interval, so that offline peers cost at most ten notices per second
     /// in total.
     private static final long PER_PEER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /// Stretches the first retry intervals of peers that are not known to be alive. A node that
+    /// starts among a thousand dead members would otherwise seal 7,000 notices in ten seconds.
+    private static final long SILENT_PER_PEER_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
     /// Pacing: the replies to one burst fit the socket's receive buffer.
     private static final int BURST = 32;
@@ -220,13 +225,15 @@ public final class KeyNotices {
                         .sorted(Comparator.comparingLong(peer -> peer.sendNanos - nowNanos))
                         .toList();
         long lastRetryNanos = Math.max(LAST_RETRY_NANOS, pending.size() * PER_PEER_NANOS);
+        long silentRetryNanos = pending.size() * SILENT_PER_PEER_NANOS;
         long waitNanos = LAST_RETRY_NANOS;
         int sent = 0;
         for (Peer peer : pending) {
             if (sent < BURST && peer.sendNanos - nowNanos <= 0) {
                 sent++;
                 out.accept(Objects.requireNonNull(peer.endpoint), seal(true, peer));
-                peer.sendNanos = nowNanos + peer.retryNanos;
+                boolean alive = peer.member.state() == MemberState.ALIVE;
+                peer.sendNanos = nowNanos + Math.max(peer.retryNanos, alive ? 0 : silentRetryNanos);
                 peer.retryNanos = Math.min(2 * peer.retryNanos, lastRetryNanos);
             }
             waitNanos = Math.min(waitNanos, peer.sendNanos - nowNanos);

@@ -385,7 +385,11 @@ final class PeerPath {
     void fallBackTo(Endpoint endpoint, long nowNanos) {
         if (!endpoint.equals(current)) {
             attempt.stop();
-            choose(endpoint, activity.isHandshakeOverdue(nowNanos), nowNanos);
+            // The entry point's reply also makes gossip ping it. That handshake would still go to
+            // the
+            // previous endpoint, and WireGuard would repeat it only after 5 s.
+            boolean firstContact = kinds.apply(endpoint) == PathKind.WEBSOCKET && !everReceived;
+            choose(endpoint, firstContact || activity.isHandshakeOverdue(nowNanos), nowNanos);
         }
     }
 

@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.host.MemoryInternet;
 import warren.agent.host.MemoryInternet.Uplink;
 import warren.agent.node.Agents.Agent;
+import warren.agent.store.NodeFiles;
+import warren.cluster.node.FastCurves;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
@@ -33,11 +35,9 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.store.StateFiles;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
+import warren.control.api.Routes;
 import warren.net.PublicKey;
 import warren.net.WebSocketUrl;
-import warren.agent.store.NodeFiles;
-import warren.cluster.node.FastCurves;
-import warren.control.api.Routes;
 
 /// Three whole agents find each other among dead members. `hub` is public, and relays between the
 /// others. `peer` is behind a symmetric NAT, and `node` is behind one too or has only WebSocket.
@@ -140,8 +140,7 @@ class IndirectReconnectionTest {
     }
 
     /// Lets half a second pass, and returns the pairs that are not alive or lose a ping. Only live
-    // peers
-    /// are pinged, so that the test's traffic does not help to find them.
+    /// peers are pinged, so that the test's traffic does not help to find them.
     private Set<String> unreached() throws IOException {
         Set<String> pairs = new TreeSet<>();
         for (Agent from : agents.all()) {

@@ -174,7 +174,7 @@ class PathFinderTest {
     }
 
     /// The tunnel outlives the agent, so it can use a relay at which the new agent has not
-    // registered.
+    /// registered.
     @ParameterizedTest
     @CsvSource({"0", "9"})
     void aRelayThatHasNotAnsweredIsAttributedToTheLiveMember(int deadId) {

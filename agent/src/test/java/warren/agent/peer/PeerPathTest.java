@@ -409,4 +409,15 @@ class PeerPathTest {
         observe(NEAR, 0, 0);
         assertNull(path.pending());
     }
+
+    /// A handshake may have gone to the previous endpoint since the last observation.
+    @Test
+    void theFirstConnectionToAnEntryPointStartsAHandshakeAtOnce() {
+        path = new PeerPath(true, at -> at.equals(FAR) ? PathKind.FAR : PathKind.WEBSOCKET, 0);
+        observe(FAR, 0, 0);
+
+        path.fallBackTo(endpoint("127.64.0.1", 293), 0);
+
+        assertTrue(path.needsNewSession());
+    }
 }
