@@ -36,30 +36,35 @@ final class GossipRounds {
         Rumours rumours = context.rumours();
         int peers = rumours.size() > GossipLayout.STORM ? GossipLayout.STORM_FANOUT : 0;
         peers = Math.max(GossipLayout.GOSSIP_FANOUT, peers);
-        List<MemberEntry> targets = new ArrayList<>(candidates());
-        targets.removeIf(entry -> entry.isNew || entry.hasGoneSilent());
-        for (MemberEntry peer : Roster.sample(peers, targets, null, context.random())) {
-            if (!rumours.isEmpty()) {
-                WireWriter body = new WireWriter(Gossip.MAX_DATAGRAM);
-                context.sender().sendWithUpdates(peer, GossipLayout.GOSSIP, 0, body);
-            }
+        if (lacksLiveRingPeers()) {
+            send(peers, roster.presentPeers().stream().filter(GossipRounds::isAlive).toList());
         }
+        send(peers, roster.ring());
         if (!rumours.isEmpty() && !roster.ring().isEmpty()) {
             schedule();
         }
     }
 
-    /// The ring, unless it has too few live peers although there are more. For example, after a
-    /// restart among hundreds of vanished members, those members fill the ring until they time out.
-    private List<MemberEntry> candidates() {
-        int aliveInRing = 0;
-        for (MemberEntry entry : roster.ring()) {
-            aliveInRing += entry.state == MemberState.ALIVE ? 1 : 0;
+    private void send(int count, List<MemberEntry> candidates) {
+        List<MemberEntry> targets = new ArrayList<>(candidates);
+        targets.removeIf(entry -> entry.isNew || entry.hasGoneSilent());
+        for (MemberEntry peer : Roster.sample(count, targets, null, context.random())) {
+            if (!context.rumours().isEmpty()) {
+                WireWriter body = new WireWriter(Gossip.MAX_DATAGRAM);
+                context.sender().sendWithUpdates(peer, GossipLayout.GOSSIP, 0, body);
+            }
         }
-        return aliveInRing >= Math.min(GossipLayout.GOSSIP_FANOUT, roster.count(MemberState.ALIVE))
-                ? roster.ring()
-                : roster.presentPeers().stream()
-                        .filter(it -> it.state == MemberState.ALIVE)
-                        .toList();
+    }
+
+    /// Whether the ring of a large cluster might lose a rumour. For example, after a restart among
+    /// hundreds of vanished members, those members fill the ring until they time out.
+    private boolean lacksLiveRingPeers() {
+        return roster.presentPeers().size() > GossipLayout.RING_PEERS
+                && roster.ring().stream().filter(GossipRounds::isAlive).count()
+                        < GossipLayout.GOSSIP_FANOUT;
+    }
+
+    private static boolean isAlive(MemberEntry entry) {
+        return entry.state == MemberState.ALIVE;
     }
 }
