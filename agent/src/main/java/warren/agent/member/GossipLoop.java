@@ -311,17 +311,8 @@ public final class GossipLoop implements KeyPublisher {
         return loop.call(() -> gossip.isMember(id));
     }
 
-    /// The node with this full ID, if it has expired, its tombstone is gone, and it is not evicted.
-    public @Nullable NodeId findDropped(String id) throws IOException {
-        return loop.call(gossip::droppedMembers).stream()
-                .filter(it -> it.expired() && it.id().toString().equals(id))
-                .map(DroppedMember::id)
-                .filter(
-                        it ->
-                                keyring().evictions().stream()
-                                        .noneMatch(eviction -> eviction.evicted().equals(it)))
-                .findFirst()
-                .orElse(null);
+    List<DroppedMember> droppedMembers() throws IOException {
+        return loop.call(gossip::droppedMembers);
     }
 
     /// Whether a datagram has come through the tunnel after this time.

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.member;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.Refusal;
+import warren.cluster.node.DroppedMember;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.store.PendingPeer;
 import warren.control.RefusedException;
@@ -41,6 +44,20 @@ public final class NodeLookup {
     public static @Nullable PendingPeer findPending(String id, GossipLoop gossip) {
         return gossip.pendingPeers().stream()
                 .filter(peer -> peer.id().toString().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Finds an expired node whose tombstone is gone, by its full ID, unless it was evicted.
+    public static @Nullable NodeId findDropped(String id, GossipLoop gossip) throws IOException {
+        if (gossip.keyring().evictions().stream()
+                .anyMatch(it -> it.evicted().toString().equals(id))) {
+            return null;
+        }
+        return gossip.droppedMembers().stream()
+                .filter(DroppedMember::expired)
+                .map(DroppedMember::id)
+                .filter(it -> it.toString().equals(id))
                 .findFirst()
                 .orElse(null);
     }

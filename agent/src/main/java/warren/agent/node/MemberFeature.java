@@ -52,7 +52,7 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
             core.gossip().secrets().evict(pending.id(), pending.name());
             return new NodeRef(pending.name(), pending.id().toString());
         }
-        NodeId dropped = core.gossip().findDropped(request.node());
+        NodeId dropped = NodeLookup.findDropped(request.node(), core.gossip());
         if (dropped != null) { // its name is no longer known
             core.gossip().secrets().evict(dropped, dropped.toString());
             return new NodeRef(dropped.toString(), dropped.toString());
