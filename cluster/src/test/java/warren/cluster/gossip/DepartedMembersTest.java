@@ -88,7 +88,8 @@ final class DepartedMembersTest {
         cluster.nodes().forEach(node -> node.gossip().restore(vanished, cluster.now()));
         MemoryNode node = cluster.nodes().getFirst();
 
-        node.claim(new Claim(IpPrefix.parse("10.100.7.0/26"), 1)); cluster.run(GossipLayout.GOSSIP_INTERVAL);
+        node.claim(new Claim(IpPrefix.parse("10.100.7.0/26"), 1));
+        cluster.run(GossipLayout.GOSSIP_INTERVAL);
 
         assertEquals(
                 node.gossip().own(),

@@ -66,6 +66,9 @@ public final class MemoryNode {
 
     private final BitSet gone = new BitSet();
 
+    /// The nodes whose last event said DEAD. A dead node's new record repeats that event.
+    private final BitSet dead = new BitSet();
+
     private long tickNanos;
     private boolean tickScheduled;
     private boolean reconcileScheduled;
@@ -173,6 +176,7 @@ public final class MemoryNode {
 
     public void start() {
         cluster.note(name() + " starts");
+        dead.clear();
         sequence++;
         NodeRecord own = record(sequence);
         powered = true;
@@ -493,7 +497,9 @@ public final class MemoryNode {
             cluster.viewChanged(!wasRight);
         }
         boolean reachable = cluster.isConnected(this, other) && cluster.isConnected(other, this);
-        if (state == MemberState.DEAD && other.isRunning() && reachable) {
+        boolean wasDead = dead.get(other.index);
+        dead.set(other.index, state == MemberState.DEAD);
+        if (state == MemberState.DEAD && !wasDead && other.isRunning() && reachable) {
             cluster.diedFalsely(this, other);
         }
     }
