@@ -28,13 +28,7 @@ public final class NativeCurves extends Provider {
 
     /// Makes this process prefer libcrypto, if the host has one that works.
     public static void install() {
-        load().ifPresentOrElse(
-                        provider -> Security.insertProviderAt(provider, 1),
-                        () ->
-                                System.getLogger(NativeCurves.class.getName())
-                                        .log(
-                                                System.Logger.Level.INFO,
-                                                "no usable libcrypto for X25519 and Ed25519; a large cluster will start slowly"));
+        load().ifPresent(provider -> Security.insertProviderAt(provider, 1));
     }
 
     static Optional<Provider> load() {
