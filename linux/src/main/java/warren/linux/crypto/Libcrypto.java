@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.crypto;
 
-import java.util.List;
 import java.util.Optional;
 import warren.linux.libc.Native;
+import warren.linux.libc.OpenSsl;
 
 /// OpenSSL's libcrypto, found at run time: nothing is linked against it, and a host without it uses
 /// the JDK's cipher. Thread-safe: no state but the library, which stays loaded.
 public final class Libcrypto {
-    private static final List<String> NAMES =
-            List.of("libcrypto.so.3", "libcrypto.so.1.1", "libcrypto.so");
-
     private final String name;
 
     private Libcrypto(String name) {
@@ -35,16 +32,8 @@ public final class Libcrypto {
     }
 
     static Optional<Native.Library> find() {
-        return Native.load(NAMES).filter(Libcrypto::isKnown);
-    }
-
-    /// The name `libcrypto.so` can refer to any version.
-    private static boolean isKnown(Native.Library library) {
-        long major =
-                library.function("OpenSSL_version_num")
-                        .map(version -> version.call() >>> 28)
-                        .orElse(0L);
-        return (major == 1 || major == 3) && library.function("EVP_chacha20_poly1305").isPresent();
+        return OpenSsl.libcrypto()
+                .filter(library -> library.function("EVP_chacha20_poly1305").isPresent());
     }
 
     /// The name under which it was found, such as `libcrypto.so.3`.

@@ -6,12 +6,12 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.linux.libc.CFunction;
 import warren.linux.libc.Native;
+import warren.linux.libc.OpenSsl;
 
 /// X25519 (RFC 7748) and the verification of Ed25519 signatures (RFC 8032), by libcrypto 1.1.1 or
 /// 3. Thread-safe: each call has its own contexts.
@@ -19,12 +19,9 @@ public final class Curve25519 {
     /// The bytes of a key and of a shared secret.
     public static final int LENGTH = 32;
 
-    private static final List<String> NAMES = List.of("libcrypto.so.3", "libcrypto.so.1.1");
-
-    // <openssl/obj_mac.h> and <openssl/crypto.h>
+    // <openssl/obj_mac.h>
     private static final int NID_X25519 = 1034;
     private static final int NID_ED25519 = 1087;
-    private static final long OPENSSL_INIT_NO_ATEXIT = 0x80000;
 
     private final CFunction newPrivateKey;
     private final CFunction newPublicKey;
@@ -54,16 +51,13 @@ public final class Curve25519 {
         verifyInit = library.function("EVP_DigestVerifyInit").orElseThrow();
         verify = library.function("EVP_DigestVerify").orElseThrow();
         clearErrors = library.function("ERR_clear_error").orElseThrow();
-        // At exit, the library would free its tables while daemon threads may still be using them.
-        // The option works only in the first call into the library, so load this before the cipher.
-        library.function("OPENSSL_init_crypto").orElseThrow().call(OPENSSL_INIT_NO_ATEXIT, 0);
     }
 
     /// Empty if the host has no such library. One that is restricted to FIPS algorithms may load,
     /// and then fail each operation.
     public static Optional<Curve25519> load() {
         try {
-            return Native.load(NAMES).map(Curve25519::new);
+            return OpenSsl.libcrypto().map(Curve25519::new);
         } catch (NoSuchElementException _) { // version 1.1.0 lacks some of the functions
             return Optional.empty();
         }
