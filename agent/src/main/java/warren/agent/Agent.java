@@ -114,21 +114,19 @@ public final class Agent {
 
     private static <E extends Exception> void run(
             AgentConfig config, Tunnel tunnel, Work<E> whileRunning) throws IOException, E {
-        if (AeadChoice.allowsLibcrypto(System.getenv(AeadChoice.VARIABLE))) {
-            NativeCurves.install();
-        }
         Path run = privateDirectory(config.runDirectory());
-        try (AgentLock lock = AgentLock.take(run.resolve(ControlClient.LOCK));
-                Daemon daemon =
-                        new Daemon(
-                                new LinuxHost(tunnel),
-                                config,
-                                new NodeFiles(StateDirectory.open(config.stateDirectory())))) {
-            daemon.start();
-            try (JsonServer _ = HttpApi.start(daemon, config.socket(), lock::restore);
-                    Closeable _ = ActivatedSocket.start()) {
-                LOG.log(Level.INFO, "agent ready socket={0}", config.socket());
-                whileRunning.run();
+        try (AgentLock lock = AgentLock.take(run.resolve(ControlClient.LOCK))) {
+            if (AeadChoice.allowsLibcrypto(System.getenv(AeadChoice.VARIABLE))) {
+                CurveChoice.choose(run, NativeCurves::install);
+            }
+            NodeFiles files = new NodeFiles(StateDirectory.open(config.stateDirectory()));
+            try (Daemon daemon = new Daemon(new LinuxHost(tunnel), config, files)) {
+                daemon.start();
+                try (JsonServer _ = HttpApi.start(daemon, config.socket(), lock::restore);
+                        Closeable _ = ActivatedSocket.start()) {
+                    LOG.log(Level.INFO, "agent ready socket={0}", config.socket());
+                    whileRunning.run();
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.cipher;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.Serial;
 import java.security.Provider;
 import java.security.Security;
@@ -27,8 +28,13 @@ public final class NativeCurves extends Provider {
     }
 
     /// Makes this process prefer libcrypto, if the host has one that works.
-    public static void install() {
-        load().ifPresent(provider -> Security.insertProviderAt(provider, 1));
+    ///
+    /// @return false if the JDK keeps computing the curves
+    @CanIgnoreReturnValue
+    public static boolean install() {
+        Optional<Provider> provider = load();
+        provider.ifPresent(it -> Security.insertProviderAt(it, 1));
+        return provider.isPresent();
     }
 
     static Optional<Provider> load() {
