@@ -439,7 +439,7 @@ public final class AddressPlan {
         allocations.put(name, address);
         ContainerNetwork within = network.around(address);
         demand.stopWaiting(name);
-        int _ = demand.peak(within, used(within), nowNanos);
+        demand.record(within, used(within), nowNanos);
         claims.settle(address);
         cursor = address.low();
         return new Allocation.Given(address);
@@ -546,7 +546,8 @@ public final class AddressPlan {
     /// In a crowded network, shrinks our blocks until their surplus is less than a new block.
     private void releaseSurplus(ContainerNetwork within, PeerClaims others, long nowNanos) {
         int used = used(within);
-        int peak = demand.peak(within, used, nowNanos);
+        demand.record(within, used, nowNanos);
+        int peak = demand.peak(within);
         Set<IpAddress> unavailable = unavailable(others);
         long surplus = used + room(within, unavailable) - peak;
         if (surplus <= 0) {

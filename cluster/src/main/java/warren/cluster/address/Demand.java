@@ -38,9 +38,8 @@ final class Demand {
         return (int) requests.values().stream().filter(it -> it.network.equals(network)).count();
     }
 
-    /// Records how many addresses are in use, and returns the recent peak of those plus the waiting
-    /// requests.
-    int peak(ContainerNetwork network, int used, long nowNanos) {
+    /// Records how many addresses are in use now.
+    void record(ContainerNetwork network, int used, long nowNanos) {
         int count = used + waiting(network, nowNanos);
         Peak peak = peaks.get(network);
         if (peak == null
@@ -51,6 +50,11 @@ final class Demand {
             peak = new Peak(peak.count, true, nowNanos);
         }
         peaks.put(network, peak);
-        return peak.count;
+    }
+
+    /// The recent peak of the addresses in use plus the waiting requests, as of the last [#record].
+    int peak(ContainerNetwork network) {
+        Peak peak = peaks.get(network);
+        return peak == null ? 0 : peak.count;
     }
 }
