@@ -3,6 +3,7 @@ package warren.cluster.gossip;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.gossip.MemberTable.Origin;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 
@@ -29,15 +30,15 @@ final class MemberImport {
 
     /// Adds the nodes that a holder of our newest secret sent.
     void learn(List<KnownNode> nodes, long nowNanos) {
-        boolean forward =
-                nodes.size() <= GossipLayout.MAX_RUMOURED_NODES; // a full table is not spread
+        Origin origin =
+                nodes.size() <= GossipLayout.MAX_RUMOURED_NODES ? Origin.RUMOUR : Origin.FULL_TABLE;
         int contradicted = 0;
         int pinged = 0;
         for (KnownNode node : nodes) {
             MemberEntry dead = wouldRevive(node);
             if (dead != null) {
                 if (node.record().replaces(dead.record)) {
-                    table.learn(KnownNode.unheard(node.record()), self.id, forward, nowNanos);
+                    table.learn(KnownNode.unheard(node.record()), self.id, origin, nowNanos);
                 }
                 // Only one end pings, because handshakes that cross cancel each other.
                 if (self.id.compareTo(dead.id) < 0 && pinged++ < GossipLayout.RING_PEERS) {
@@ -49,10 +50,10 @@ final class MemberImport {
             table.learn(
                     accusesLiveNode(node) ? KnownNode.unheard(node.record()) : node,
                     self.id,
-                    forward,
+                    origin,
                     nowNanos);
         }
-        if (!forward && contradicted >= GossipLayout.ROLL_CALL_AT) {
+        if (origin == Origin.FULL_TABLE && contradicted >= GossipLayout.ROLL_CALL_AT) {
             rollCalls.call(nowNanos); // the answer came from the other side of a partition
         }
     }

@@ -42,6 +42,16 @@ import warren.cluster.node.RecordJudge.Offer;
 /// one only starts a dispute ([MemberEntry#isDisputed]), because listing the node again would take
 /// its former addresses from the containers that use them now.
 final class MemberTable {
+    /// How a record has reached this node.
+    enum Origin {
+        /// An update that other members may still lack, and that is therefore spread.
+        RUMOUR,
+        /// Another member's whole table, which is not spread.
+        FULL_TABLE,
+        /// This node's records file.
+        DISK
+    }
+
     /// Notified of changes to the table synchronously, during the call that makes the change.
     interface Watcher {
         /// There are rumours to spread.
@@ -111,8 +121,7 @@ final class MemberTable {
     /// Applies a node's state and record.
     ///
     /// @param by the node that reports the state
-    /// @param forward whether to spread a new record as a rumour
-    void learn(KnownNode node, NodeId by, boolean forward, long nowNanos) {
+    void learn(KnownNode node, NodeId by, Origin origin, long nowNanos) {
         NodeRecord record = node.record();
         if (record.id().equals(self.id)) {
             own.learn(record);
@@ -128,12 +137,12 @@ final class MemberTable {
         boolean taken = verify(entry, record) == Offer.TAKEN;
         if (entry == null) {
             if (taken && !record.content().leaving() && makeRoom()) {
-                add(node, by, forward, nowNanos);
+                add(node, by, origin, nowNanos);
             }
             return;
         }
         if (taken) {
-            replace(entry, node, by, forward, nowNanos);
+            replace(entry, node, by, origin, nowNanos);
         } else {
             apply(entry, record.sequence(), node.state(), node.incarnation(), by, nowNanos);
         }
@@ -146,7 +155,7 @@ final class MemberTable {
     void restore(KnownNode node, @Nullable Duration absentFor, long nowNanos) {
         NodeRecord record = node.record();
         if (node.state().isPresent()) {
-            learn(KnownNode.unheard(record), self.id, false, nowNanos);
+            learn(KnownNode.unheard(record), self.id, Origin.DISK, nowNanos);
         } else if (!record.id().equals(self.id)
                 && roster.get(record.id()) == null
                 && watcher.admits(record.id())
@@ -401,10 +410,9 @@ final class MemberTable {
         }
     }
 
-    private void add(KnownNode node, NodeId by, boolean forward, long nowNanos) {
+    private void add(KnownNode node, NodeId by, Origin origin, long nowNanos) {
         KnownNode tombstone = dropped.tombstoneFor(node);
-        boolean fromDisk = by.equals(self.id) && node.incarnation() == 0;
-        if (tombstone == null && !fromDisk && seemsToHaveExpired(node)) {
+        if (tombstone == null && origin != Origin.DISK && seemsToHaveExpired(node)) {
             tombstone = new KnownNode(node.record(), MemberState.FORGOTTEN, 0);
         }
         if (tombstone != null) {
@@ -423,7 +431,7 @@ final class MemberTable {
                 suspicion.accuse(by);
             }
         }
-        if (forward && node.incarnation() > 0) {
+        if (origin == Origin.RUMOUR && node.incarnation() > 0) {
             spreadRecord(entry);
         }
     }
@@ -454,7 +462,7 @@ final class MemberTable {
     }
 
     private void replace(
-            MemberEntry entry, KnownNode node, NodeId by, boolean forward, long nowNanos) {
+            MemberEntry entry, KnownNode node, NodeId by, Origin origin, long nowNanos) {
         entry.record = node.record();
         entry.incarnation = 0;
         entry.disputedIncarnation = 0;
@@ -476,7 +484,7 @@ final class MemberTable {
                 watcher.died(entry);
             }
         }
-        if (forward) {
+        if (origin == Origin.RUMOUR) {
             spreadRecord(entry);
         }
     }

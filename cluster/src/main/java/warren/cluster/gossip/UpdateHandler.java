@@ -71,7 +71,7 @@ final class UpdateHandler {
                 table.learn(
                         new KnownNode(record, node.state(), node.incarnation()),
                         from.id,
-                        true,
+                        MemberTable.Origin.RUMOUR,
                         nowNanos);
             }
         }

@@ -42,7 +42,11 @@ final class MemberTableTest {
         for (int i = 0; i < NODES; i++) {
             NodeRecord record = Nodes.record(Nodes.identity(10 + i), "n" + i, 1);
             others.add(record);
-            table.learn(new KnownNode(record, MemberState.ALIVE, 1), self.id(), true, 0);
+            table.learn(
+                    new KnownNode(record, MemberState.ALIVE, 1),
+                    self.id(),
+                    MemberTable.Origin.RUMOUR,
+                    0);
         }
     }
 
@@ -59,7 +63,11 @@ final class MemberTableTest {
             MemberEntry entry = context.roster().get(about.id());
             if (entry == null) {
                 int back = 1 + random.nextInt(9);
-                table.learn(new KnownNode(about, MemberState.ALIVE, back), self.id(), true, now);
+                table.learn(
+                        new KnownNode(about, MemberState.ALIVE, back),
+                        self.id(),
+                        MemberTable.Origin.RUMOUR,
+                        now);
             } else if (random.nextInt(20) == 0) {
                 table.evict(about.id());
             } else {
