@@ -109,7 +109,8 @@ final class PeerActivity {
 
     /// Most peers of a large cluster are idle. Keeping their previous objects lets the new ones die
     /// young, which saves a full garbage collection per minute with 1,000 peers. Ignores the
-    /// preshared key, because the caller wipes it.
+    /// preshared key, because the caller wipes it. Both tunnels return new objects, even for peers
+    /// whose text they have not parsed again, because each object has its own copy of that key.
     private PeerState previousIfSame(PeerState state) {
         PeerState last = contact.state();
         return last != null

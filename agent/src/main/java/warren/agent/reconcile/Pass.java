@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.AccessControl;
 import warren.agent.access.Admissions;
@@ -268,6 +269,11 @@ public final class Pass {
     /// Whether a later full pass has work that no event will announce.
     boolean isWaiting() {
         return awaitsPeers() || fastPath.isWaiting() || gateway.isWaiting();
+    }
+
+    /// See [warren.agent.container.Containers#hostAddressDue].
+    OptionalLong hostAddressDue() {
+        return containers.containers().hostAddressDue();
     }
 
     void close() {

@@ -264,7 +264,7 @@ public final class Reconciler implements ReconcileLoop {
         paths.setPortTaken(ProblemCode.TUNNEL_PORT_IN_USE.isIn(found));
         schedule.fullPassEnded(found.isEmpty(), pass.isWaiting(), host.nanoTime());
         if (found.isEmpty()) {
-            peers.containers().containers().hostAddressDue().ifPresent(schedule::fullPassBy);
+            pass.hostAddressDue().ifPresent(schedule::fullPassBy);
             requestFollowUp();
         }
         reschedule();
