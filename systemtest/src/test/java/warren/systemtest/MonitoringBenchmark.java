@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import warren.cluster.node.AbsentMembers;
+import warren.cluster.node.MemberState;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
 /// `./dev bench monitoring`: the cost of metrics and `warren web`. Three agents run side by side,
-/// each with the silent members of [SavedMembers]. They differ only in their metrics settings.
+/// each with the same [AbsentMembers]. They differ only in their metrics settings.
 @Tag("root")
 final class MonitoringBenchmark {
     private static final String LISTENER = "127.0.0.1:9586";
@@ -58,7 +60,8 @@ final class MonitoringBenchmark {
         lan.gateway("out", 254);
         node.init();
         node.stopAgent("TERM");
-        SavedMembers.addMembers(node.machine().file("/var/lib/warren/records"));
+        new AbsentMembers(Integer.getInteger("warren.members", 1000) - 1, "10.200.0", 1)
+                .saveIn(node.machine().file("/var/lib/warren/records"), MemberState.ALIVE);
         node.machine().write("/etc/warren/agent.conf", WarrenNode.CONFIGURATION + settings);
         return node;
     }

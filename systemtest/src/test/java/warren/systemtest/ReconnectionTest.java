@@ -4,11 +4,7 @@ package warren.systemtest;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -16,18 +12,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.cluster.node.Identity;
-import warren.cluster.node.KnownNode;
+import warren.cluster.node.AbsentMembers;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeContent;
-import warren.cluster.node.NodeRecord;
-import warren.cluster.store.StateFiles;
 import warren.lab.Lan;
 import warren.lab.Nat;
 import warren.lab.Office;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
-import warren.net.WebSocketUrl;
 
 /// Nodes without a direct path find each other among 999 dead members. `hub` is the relay and the
 /// entry point. The deadline is checked with `-Dwarren.timed=true`, and always by the agent's
@@ -82,25 +73,9 @@ final class ReconnectionTest {
             throws IOException {
         node.stopAgent("TERM");
         node.machine().reboot();
-        Path file = node.machine().file("/var/lib/warren/records");
-        StateFiles.Records saved = StateFiles.parseRecords(Files.readAllBytes(file));
-        List<KnownNode> all = new ArrayList<>(saved.nodes());
-        all.removeIf(it -> it.record().name().matches("n\\d+"));
-        Random random = new Random(1);
-        for (int i = 0; i < DEAD; i++) {
-            NodeContent content = SavedMembers.content(i, random);
-            WebSocketUrl url = null;
-            if (i % 25 == 0) {
-                url = WebSocketUrl.parse("wss://" + content.endpoints().getFirst().host());
-            } else if (i % 3 == 0) {
-                content = content.withRelays(List.of(all.getLast().record().id()));
-            }
-            NodeRecord record =
-                    NodeRecord.signWithEntryPoint(
-                            content, null, url, Identity.generate(random), saved.cluster().id());
-            all.add(new KnownNode(record, state, 1));
-        }
-        Files.write(file, StateFiles.records(saved.cluster(), all));
+        new AbsentMembers(DEAD, "10.200.0", 1)
+                .withIndirectPaths(i -> i % 25 == 0)
+                .saveIn(node.machine().file("/var/lib/warren/records"), state);
     }
 
     private static void awaitPeers(WarrenNode node) {

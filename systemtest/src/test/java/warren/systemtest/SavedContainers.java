@@ -16,6 +16,7 @@ import warren.agent.names.ShareMarker;
 import warren.agent.share.Description;
 import warren.agent.share.EncodedDescription;
 import warren.agent.share.ShareLabel;
+import warren.cluster.node.AbsentMembers;
 import warren.cluster.node.Claim;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
@@ -53,7 +54,7 @@ final class SavedContainers {
         for (IpPrefix block : freeBlocks(saved.nodes())) {
             Identity identity = Identity.generate(random);
             NodeContent content =
-                    SavedMembers.content(nodes.size() + 2, random)
+                    AbsentMembers.content("10.200.0", nodes.size() + 2, random)
                             .withClaims(List.of(new Claim(block, 1)));
             nodes.add(
                     new KnownNode(

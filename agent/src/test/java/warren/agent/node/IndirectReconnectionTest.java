@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -23,21 +22,13 @@ import warren.agent.host.MemoryInternet;
 import warren.agent.host.MemoryInternet.Uplink;
 import warren.agent.node.Agents.Agent;
 import warren.agent.store.NodeFiles;
+import warren.cluster.node.AbsentMembers;
 import warren.cluster.node.FastCurves;
-import warren.cluster.node.HostPort;
-import warren.cluster.node.Identity;
-import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeContent;
-import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
-import warren.cluster.store.StateFiles;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.api.Routes;
-import warren.net.PublicKey;
-import warren.net.WebSocketUrl;
 
 /// Three whole agents find each other among dead members. `hub` is public, and relays between the
 /// others. `peer` is behind a symmetric NAT, and `node` is behind one too or has only WebSocket.
@@ -81,56 +72,17 @@ class IndirectReconnectionTest {
         agent.daemon().join(new JoinRequest(token, name, List.of()));
     }
 
-    /// Up to 40 dead members were entry points. Every third of the others had the hub and another
-    /// dead member as its relays.
-    private List<KnownNode> deadMembers(MemberState state) throws IOException {
-        NodeId relay = hub.saved().identity().id();
-        var cluster = hub.saved().cluster().id();
-        Random random = new Random(~seed);
-        List<KnownNode> members = new ArrayList<>();
-        for (int i = 0; i < dead; i++) {
-            byte[] key = new byte[32];
-            random.nextBytes(key);
-            HostPort at = new HostPort("198.18." + i / 250 + "." + (1 + i % 250), 51820);
-            NodeContent content =
-                    new NodeContent(
-                            1,
-                            1,
-                            "dead" + i,
-                            new PublicKey(key),
-                            List.of(at),
-                            51821,
-                            List.of(),
-                            List.of(1));
-            WebSocketUrl url = i < 40 ? WebSocketUrl.parse("wss://" + at.host()) : null;
-            if (url == null && i % 3 == 0) {
-                content = content.withRelays(List.of(relay, members.getLast().record().id()));
-            }
-            NodeRecord record =
-                    NodeRecord.signWithEntryPoint(
-                            content, null, url, Identity.generate(random), cluster);
-            members.add(new KnownNode(record, state, 1));
-        }
-        return members;
-    }
-
-    private static boolean isDead(NodeRecord member) {
-        return member.name().startsWith("dead");
-    }
-
-    /// Reboots machines, whose records then hold the dead members in this state.
+    /// Reboots machines, whose records then hold the dead members in this state. Up to 40 of those
+    /// were entry points, and some had the hub as a relay.
     private void reboot(List<Agent> machines, MemberState state) throws IOException {
-        List<KnownNode> members = deadMembers(state);
+        AbsentMembers members =
+                new AbsentMembers(dead, "198.18.0", ~seed)
+                        .withIndirectPaths(i -> i < 40, hub.saved().identity().id());
         for (Agent agent : machines) {
             agent.powerOff();
             Files.deleteIfExists(agent.runDirectory().resolve("relay/members"));
             Files.deleteIfExists(agent.runDirectory().resolve("websocket/settings"));
-            Path file = agent.file(NodeFiles.RECORDS);
-            StateFiles.Records saved = StateFiles.parseRecords(Files.readAllBytes(file));
-            List<KnownNode> all = new ArrayList<>(saved.nodes());
-            all.removeIf(it -> isDead(it.record()));
-            all.addAll(members);
-            Files.write(file, StateFiles.records(saved.cluster(), all));
+            members.saveIn(agent.file(NodeFiles.RECORDS), state);
         }
         agents.pass(Duration.ofSeconds(20));
         sinceNanos = hub.host().nanoTime();
@@ -145,7 +97,7 @@ class IndirectReconnectionTest {
         Set<String> pairs = new TreeSet<>();
         for (Agent from : agents.all()) {
             for (Member to : from.daemon().running().components().gossip.view().members()) {
-                if (isDead(to.record())) {
+                if (AbsentMembers.includes(to.record())) {
                     continue;
                 }
                 String pair =
