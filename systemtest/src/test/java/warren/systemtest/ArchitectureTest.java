@@ -29,6 +29,7 @@ final class ArchitectureTest {
     private static final JavaClasses WARREN =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
+                    .withImportOption(location -> !location.contains("-tests.jar"))
                     .withImportOption(location -> !location.contains("module-info"))
                     .importPackages("warren");
 
@@ -81,7 +82,7 @@ final class ArchitectureTest {
             agent.access may use problem store metrics firewall container host map feature names
             agent.device.gateway may use api problem kernel store config metrics firewall container tunnel device host member port map feature peer names
             agent.diagnostics.status may use problem kernel firewall container tunnel host member map feature peer diagnostics.remote websocket
-            agent.reconcile may use problem kernel store config firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
+            agent.reconcile may use problem setting kernel store config firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
             agent.diagnostics.metrics may use kernel metrics firewall container tunnel device host member map feature peer names diagnostics.status
             agent.diagnostics.why may use problem kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
             agent.attach may use api problem kernel container host member map feature access reconcile

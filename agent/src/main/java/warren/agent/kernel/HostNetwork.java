@@ -3,6 +3,7 @@ package warren.agent.kernel;
 
 import java.net.InetAddress;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -187,6 +188,45 @@ public final class HostNetwork {
     public boolean isNear(IpAddress address) {
         Route route = route(address);
         return route != null && route.type() == Route.Type.UNICAST && route.gateway() == null;
+    }
+
+    /// Whether an address is on-link, or in a subnet that this host belongs to but reaches through
+    /// a
+    /// gateway. Cloud servers with a /32 address reach their private network that way.
+    public boolean isOnOwnNetwork(IpAddress address) {
+        Route route = route(address);
+        return route != null
+                && route.type() == Route.Type.UNICAST
+                && (route.gateway() == null || ownAddressIn(route) != null);
+    }
+
+    /// The IPv4 subnets that this host belongs to according to its routes.
+    ///
+    /// @param widest a wider subnet is cut down to the part of this prefix length that has the
+    ///     host's address
+    public List<IpPrefix> ownSubnets(int widest) {
+        Set<IpPrefix> subnets = new LinkedHashSet<>();
+        for (Route route : mainRoutes) {
+            IpAddress own = ownAddressIn(route);
+            if (own != null && own.isV4() && !route.destination().isSingle()) {
+                subnets.add(new IpPrefix(own, Math.max(widest, route.destination().length())));
+            }
+        }
+        return List.copyOf(subnets);
+    }
+
+    /// This host's address on the route's link and within its destination; null if there is none,
+    /// or for a default route.
+    private @Nullable IpAddress ownAddressIn(Route route) {
+        return isDefault(route)
+                ? null
+                : snapshot.addresses().stream()
+                        .filter(assigned -> assigned.link() == route.link())
+                        .map(AssignedAddress::address)
+                        .filter(own -> route.destination().contains(own))
+                        .filter(ownAddresses::contains)
+                        .findFirst()
+                        .orElse(null);
     }
 
     /// Returns the MTU of a tunnel over a path with the given MTU. May be less than 1280.

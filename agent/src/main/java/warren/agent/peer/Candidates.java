@@ -18,7 +18,8 @@ import warren.net.IpPrefix;
 /// @param overlay prefixes within the tunnel: never an endpoint, or the tunnel would carry itself
 record Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> overlay) {
 
-    /// Returns a peer's endpoints, best first: both announced and observed, then on-link, then the
+    /// Returns a peer's endpoints, best first: both announced and observed, then on a network of
+    /// this host, then the
     /// other announced ones in their order. An address that was only observed comes last, because
     /// it may be a NAT's.
     List<Endpoint> of(List<HostPort> announced, @Nullable IpAddress observed, long nowNanos) {
@@ -48,7 +49,7 @@ record Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> over
         if (seen && isAnnounced) {
             return 0;
         }
-        return seen ? 3 : underlay.isNear(each.address()) ? 1 : 2;
+        return seen ? 3 : underlay.isOnOwnNetwork(each.address()) ? 1 : 2;
     }
 
     private List<IpAddress> addresses(HostPort each, long nowNanos) {

@@ -10,7 +10,7 @@ import warren.websocket.Loopback;
 enum PathKind {
     /// On a subnet that both nodes trust, where VXLAN may follow WireGuard.
     TRUSTED,
-    /// On a link of this host.
+    /// On a link of this host, or on its private network behind a gateway.
     NEAR,
     FAR,
     /// Another member, which forwards.

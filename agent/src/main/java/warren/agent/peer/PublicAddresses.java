@@ -4,6 +4,7 @@ package warren.agent.peer;
 import java.util.List;
 import java.util.stream.Stream;
 import warren.cluster.node.HostPort;
+import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Distinguishes public addresses from those that only work on a private network.
@@ -26,7 +27,10 @@ public final class PublicAddresses {
 
     /// A DNS name counts as public.
     public static boolean isPublic(HostPort endpoint) {
-        return !endpoint.isLiteral()
-                || PRIVATE.stream().noneMatch(it -> it.contains(endpoint.address()));
+        return !endpoint.isLiteral() || isPublic(endpoint.address());
+    }
+
+    public static boolean isPublic(IpAddress address) {
+        return PRIVATE.stream().noneMatch(it -> it.contains(address));
     }
 }

@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.TrustedSubnet;
 import warren.agent.kernel.HostNetwork;
+import warren.agent.peer.PublicAddresses;
 import warren.agent.problem.Refusal;
+import warren.agent.setting.SettingParsers;
 import warren.agent.store.SettingsFile;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.RecordBudget;
@@ -32,11 +34,9 @@ public record TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, Settin
     /// @param recordExcess the [RecordBudget#excess] of the node record with the given subnets
     void change(TrustRequest request, HostNetwork host, ToIntFunction<List<IpPrefix>> recordExcess)
             throws IOException {
-        IpPrefix subnet = parse(request.subnet());
+        IpPrefix subnet = parse(request.subnet(), host);
         if (!request.remove() && host.ownAddresses().stream().noneMatch(subnet::contains)) {
-            throw Refusal.of(
-                    "this machine has no address in " + subnet,
-                    "name the LAN's own subnet, the same on all its nodes; `ip addr` shows it");
+            throw Refusal.of("this machine has no address in " + subnet, advice(host));
         }
         List<IpPrefix> saved = new ArrayList<>(settings.current().trusted());
         saved.remove(subnet);
@@ -63,19 +63,30 @@ public record TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, Settin
         settings.save(settings.current().withTrusted(saved));
     }
 
-    private IpPrefix parse(String text) throws RefusedException {
+    private IpPrefix parse(String text, HostNetwork host) throws RefusedException {
         try {
             IpPrefix subnet = TrustedSubnet.parse(text);
             if (subnet.overlaps(overlay)) {
-                throw Refusal.of(
-                        subnet + " overlaps the overlay network " + overlay,
-                        "specify the subnet of the LAN between the hosts");
+                throw Refusal.of(subnet + " overlaps the overlay network " + overlay, advice(host));
             }
             return subnet;
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(
-                    "invalid trusted subnet: " + e.getMessage(),
-                    "specify the LAN's subnet, such as 10.0.0.0/24");
+            throw Refusal.of("invalid trusted subnet: " + e.getMessage(), advice(host));
         }
+    }
+
+    /// Reads the routes, because `ip addr` shows only a /32 on many cloud servers. A public subnet
+    /// is not suggested, since it is usually shared with the provider's other customers.
+    private static String advice(HostNetwork host) {
+        List<String> subnets =
+                host.ownSubnets(SettingParsers.WIDEST_TRUSTED).stream()
+                        .filter(subnet -> !PublicAddresses.isPublic(subnet.address()))
+                        .map(IpPrefix::toString)
+                        .toList();
+        return "specify the subnet of the LAN or private network, the same on all its nodes"
+                + (subnets.isEmpty()
+                        ? ", such as 10.0.0.0/24; `ip route` shows it"
+                        : "; according to `ip route`, this host is on "
+                                + String.join(" and ", subnets));
     }
 }

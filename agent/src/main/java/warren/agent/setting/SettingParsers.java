@@ -21,7 +21,7 @@ import warren.websocket.HttpProxy;
 /// expected.
 public final class SettingParsers {
     /// A wider subnet would be a whole range of private addresses rather than a LAN.
-    private static final int WIDEST = 16;
+    public static final int WIDEST_TRUSTED = 16;
 
     /// Has room for two nodes.
     private static final int NARROWEST = 31;
@@ -207,8 +207,8 @@ public final class SettingParsers {
             throw new IllegalArgumentException(
                     text + " has host bits set; the subnet would be " + subnet);
         }
-        if (subnet.length() < WIDEST) {
-            throw new IllegalArgumentException(text + " is wider than a /" + WIDEST);
+        if (subnet.length() < WIDEST_TRUSTED) {
+            throw new IllegalArgumentException(text + " is wider than a /" + WIDEST_TRUSTED);
         }
         return subnet;
     }

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import warren.linux.route.Family;
@@ -48,6 +51,27 @@ class HostNetworkTest {
         assertEquals(
                 List.of("198.51.100.5", "2001:db8::5", "10.0.0.5"),
                 underlay().ownAddresses().stream().map(IpAddress::toString).toList());
+    }
+
+    @Test
+    void aPrivateNetworkBehindAGatewayIsThisHostsOwn() {
+        Link cloud = up(kernel.addLink("ens10", "", 1450, null), "172.30.2.5/32");
+        route("172.30.0.1/32", cloud, null, 0);
+        route("172.28.0.0/14", cloud, "172.30.0.1", 0);
+        Link vpn = up(kernel.addLink("tun0", "tun", 1400, null), "192.168.77.2/24");
+        route("192.168.77.0/24", vpn, null, 0);
+        route("10.0.0.0/8", vpn, "192.168.77.1", 0);
+
+        assertEquals(
+                List.of("10.0.0.7", "172.29.0.9"),
+                Stream.of("10.0.0.7", "172.29.0.9", "10.5.0.7", "203.0.113.9", "192.0.2.9")
+                        .filter(it -> underlay().isOnOwnNetwork(IpAddress.parse(it)))
+                        .toList());
+        assertEquals(
+                Set.of("10.0.0.0/24", "198.51.100.0/24", "172.30.0.0/16"),
+                underlay().ownSubnets(16).stream()
+                        .map(IpPrefix::toString)
+                        .collect(Collectors.toSet()));
     }
 
     @Test
