@@ -162,7 +162,8 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
         String all = servers.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
         return CHAINS.replace("$servfail", rewrite ? SERVFAIL : "")
                 .replace("$fallback", fallback == null ? "" : bypass)
-                .replace("$query", "meta l4proto { tcp, udp } th dport " + DNS_PORT)
+                // The port comes first, because it spares all other packets a set lookup.
+                .replace("$query", "th dport " + DNS_PORT + " meta l4proto { tcp, udp }")
                 .replace("$servers", all)
                 .replace("$forwarder", FORWARDER.toString())
                 .replace("$resolver", RESOLVER.toString())

@@ -128,7 +128,10 @@ enum CounterPair {
         return nftables.packets(NftRuleset.TABLE, counter("passed"));
     }
 
-    private String count(String side) {
+    /// The statement that increments a counter.
+    ///
+    /// @param side `offered` or `passed`
+    String count(String side) {
         return "counter name \"" + counter(side) + '"';
     }
 

@@ -160,6 +160,7 @@ public record NftRuleset(
                 new AccessChains(script, access, overlay.getLast(), !senders.isEmpty());
         // Each call appends to the chains, so the order matters: counters must see probes under the
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
+        ShortcutRules.addTunnel(script, ports, counted);
         rules.addQuarantine();
         SpoofingRules.add(
                 script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));

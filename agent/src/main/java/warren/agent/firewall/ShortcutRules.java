@@ -11,12 +11,35 @@ import warren.agent.firewall.NftScript.Hook;
 final class ShortcutRules {
     static final String ACCEPT = "accept comment \"shortcut\"";
 
+    private static final String UNDERLAY =
+            "ip saddr != $overlay4 ip daddr != $overlay4 ip daddr != $gateway";
+
     private ShortcutRules() {}
+
+    /// Lets the tunnel's packets leave three chains by the first rule. Add these before all other
+    /// rules. The rules below serve the other underlay packets.
+    ///
+    /// @param counted whether the table has the [CounterPair]s, which these rules then increment
+    static void addTunnel(NftScript script, NftRuleset.Ports ports, boolean counted) {
+        // Later rules would match the packets of a tunnel on the DNS port, or on a closed port.
+        if (ports.tunnel() <= CounterPair.LAST_PORT || ports.webSocketOnly()) {
+            return;
+        }
+        // The names of all of Warren's other interfaces start like those of containers.
+        String fromUnderlay = UNDERLAY + " iifname != $containers iifname != $tunnel";
+        add(script, Hook.PREROUTING, "udp dport $port ip hdrlength 5 " + fromUnderlay);
+        if (counted) {
+            String passed = CounterPair.TUNNEL_IN.count("passed");
+            add(script, Hook.LATE_INPUT, "udp dport $port " + ProbeRules.NO_PROBE + " " + passed);
+            // Only the tunnel sends from this port here. Probes get the port from a later rule.
+            String offered = CounterPair.TUNNEL_OUT.count("offered");
+            add(script, Hook.EARLY_OUTPUT, "udp sport $port " + offered);
+        }
+    }
 
     /// Add it after the rules for Warren's own interfaces.
     static void addPrerouting(NftScript script) {
-        String underlay = "ip saddr != $overlay4 ip daddr != $overlay4 ip daddr != $gateway";
-        add(script, Hook.PREROUTING, underlay);
+        add(script, Hook.PREROUTING, UNDERLAY);
     }
 
     static void addPostrouting(NftScript script) {

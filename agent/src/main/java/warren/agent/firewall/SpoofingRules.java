@@ -111,8 +111,8 @@ final class SpoofingRules {
         ShortcutRules.addPrerouting(script);
         script.add(Hook.PREROUTING, FROM_OTHERS);
 
-        script.add(Hook.POSTROUTING, "oifname @wr_inside accept");
         ShortcutRules.addPostrouting(script);
+        script.add(Hook.POSTROUTING, "oifname @wr_inside accept");
         script.add(Hook.POSTROUTING, "ip saddr $overlay4 $drop\ngoto wr_underlay");
         if (dynamicSets) {
             script.set(CONFLICTS, CONFLICTS_TYPE, Stream.empty());

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -65,7 +68,7 @@ class ShortcutRulesTest {
 
     /// The kernel's own errors are rate limited, so their number depends on timing.
     private static final String NO_OUTPUT =
-            "table inet quiet { chain out { type filter hook output priority -500; policy drop; }; }\n";
+            "table inet quiet { chain out { type filter hook output priority -500; meta l4proto != udp drop; }; }\n";
 
     @Test
     void shortcutsChangeNoVerdictAndNoCounter() throws IOException {
@@ -79,7 +82,7 @@ class ShortcutRulesTest {
         List<String> fast = listAfterTraffic(text.replace(shortcut, "counter " + shortcut));
 
         List<String> shortcuts = fast.stream().filter(line -> line.contains(shortcut)).toList();
-        assertEquals(4, shortcuts.size(), String.join("\n", fast));
+        assertEquals(7, shortcuts.size(), String.join("\n", fast));
         shortcuts.forEach(line -> assertFalse(line.contains("packets 0 "), line));
         assertEquals(
                 String.join("\n", plain),
@@ -123,8 +126,26 @@ class ShortcutRulesTest {
                 MemorySegment packet = arena.allocateFrom(ValueLayout.JAVA_BYTE, packet(random));
                 var _ = any(random, links).write(packet, 0, (int) packet.byteSize());
             }
+            sendFromHost(random);
         } finally {
             links.forEach(Tun::close);
+        }
+    }
+
+    /// The tunnel's packets, and probes from the agent's socket.
+    private static void sendFromHost(Random random) throws IOException {
+        for (int port : List.of(Rulesets.FULL.ports().tunnel(), Rulesets.FULL.ports().probes())) {
+            int start = port == Rulesets.FULL.ports().tunnel() ? 0x0400_0000 : Probe.MAGIC;
+            try (DatagramChannel socket = DatagramChannel.open(StandardProtocolFamily.INET)) {
+                socket.bind(new InetSocketAddress("192.0.2.1", port));
+                for (int i = 0; i < 200; i++) {
+                    String address = any(random, List.of("192.0.2.2", "10.100.8.3"));
+                    var _ =
+                            socket.send(
+                                    ByteBuffer.allocate(32).putInt(0, start),
+                                    new InetSocketAddress(address, any(random, PORTS)));
+                }
+            }
         }
     }
 
