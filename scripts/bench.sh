@@ -43,7 +43,7 @@ bench() {
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then
-        need_commands ip iperf3 mount nsenter ping ps unshare wg
+        need_commands ethtool ip iperf3 mount nft nsenter ping ps unshare wg
         want_ipsec_mb
     fi
     [[ " $* " != *" --docker "* ]] || need_commands iptables tar

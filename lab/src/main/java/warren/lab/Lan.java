@@ -38,6 +38,13 @@ public final class Lan implements AutoCloseable {
         return machine;
     }
 
+    /// Like [#machine(String, int)], with another kind of connection.
+    public Machine machine(String name, int host, Wiring wiring) {
+        Machine machine = machine(name, host);
+        wiring.apply(machine, bridge, "10." + number + ".0", host);
+        return machine;
+    }
+
     /// Gives a machine, possibly on another LAN, an interface here with the addresses of `host`.
     void plug(Machine machine, String link, int host) {
         Machine.connect(machine, link, bridge, "port" + host);

@@ -6,15 +6,25 @@ import java.util.List;
 import java.util.stream.Stream;
 import warren.lab.Lan;
 import warren.lab.Machine;
+import warren.lab.Wiring;
 
 /// Connects containers as an administrator would with `ip` and `wg`, with the MTU that Warren uses.
 final class ByHand {
     private static final String KERNEL = "ip link add wg0 type wireguard";
+    private static final String MASQUERADE =
+            """
+            table ip nat {
+                chain postrouting {
+                    type nat hook postrouting priority 100;
+                    ip saddr 10.100.0.0/16 ip daddr != 10.100.0.0/16 masquerade
+                }
+            }
+            """;
 
     private ByHand() {}
 
-    static TwoHosts vxlan() {
-        TwoHosts hosts = withContainers(TwoHosts.bare("VXLAN by hand"));
+    static TwoHosts vxlan(Wiring wiring) {
+        TwoHosts hosts = withContainers(TwoHosts.bare("VXLAN by hand", wiring));
         vxlan(hosts.a(), 1, 2, TwoHosts.CB);
         vxlan(hosts.b(), 2, 1, TwoHosts.CA);
         return hosts;
@@ -31,8 +41,19 @@ final class ByHand {
                         .formatted(own, other, container));
     }
 
-    static TwoHosts wireguard() {
-        TwoHosts hosts = withContainers(TwoHosts.bare("kernel WireGuard by hand"));
+    /// Containers need this rule to reach the internet, and it turns conntrack on.
+    static TwoHosts wireguardWithMasquerading(Wiring wiring) {
+        TwoHosts hosts = wireguard("kernel WireGuard by hand, masquerading", wiring);
+        Stream.of(hosts.a(), hosts.b()).forEach(machine -> machine.run("nft", MASQUERADE).orFail());
+        return hosts;
+    }
+
+    static TwoHosts wireguardWithoutFirewall(Wiring wiring) {
+        return wireguard("kernel WireGuard by hand, no firewall", wiring);
+    }
+
+    private static TwoHosts wireguard(String name, Wiring wiring) {
+        TwoHosts hosts = withContainers(TwoHosts.bare(name, wiring));
         Stream.of(hosts.a(), hosts.b()).forEach(machine -> makeTunnel(machine, KERNEL));
         addPeer(hosts.a(), hosts.b(), 2, TwoHosts.CB);
         addPeer(hosts.b(), hosts.a(), 1, TwoHosts.CA);

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import warren.bench.tunnel.Origin;
 import warren.bench.tunnel.Table;
+import warren.lab.Wiring;
 
 /// `./dev bench containers`: throughput, latency and connection rate between containers on two
 /// Warren nodes, compared with alternatives. The baseline runs twice, to show the measurement
@@ -15,17 +16,20 @@ import warren.bench.tunnel.Table;
 public final class ContainerBenchmark {
     private static final String USAGE =
             """
-            usage: ./dev bench containers [--kernel | --docker | --local | --relay | --websocket | --many | --device | --rules] [--profile] [--turns N] [--rounds N] [--seconds N]
+            usage: ./dev bench containers [--kernel | --docker | --local | --relay | --websocket | --many | --device | --rules]
+                                          [--link KIND] [--profile] [--turns N] [--rounds N] [--seconds N]
 
             By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
-            --kernel   kernel WireGuard, compared with a manual setup; needs --guest if this kernel lacks it
+            --kernel   both tunnels, compared with kernel WireGuard set up by hand; needs --guest if this kernel lacks it
             --docker   Docker containers, compared with Docker's overlay driver
             --local    Docker containers on one node, compared with a Docker bridge
             --relay    a relayed path, compared with a direct one and with re-encrypting midway
             --websocket  a node without UDP, compared with a relayed path; and its latency on a full, slow link
             --many     VXLAN with 250 containers on each node and 1,000 peers
             --device   a device, compared with a plain WireGuard peer of such a gateway
-            --rules    a container among 250 with access rules, compared with one rule
+            --rules    VXLAN to a container with an access rule, alone and among 250
+            --link     how the hosts are connected, by default and with --kernel, --many or --rules:
+                       veth (default), no-offloads (no transmit offloads, and GRO), gateway or bridge
             --profile  instead of measuring speed, show where the CPU time goes; needs perf
             --turns    how often to measure the speed of each setup, for 40 ms (default 100)
             --rounds   how often to measure its CPU time or profile (default 3)
@@ -42,6 +46,7 @@ public final class ContainerBenchmark {
         int rounds = 3;
         int seconds = 1;
         String what = "";
+        Wiring wiring = Wiring.VETH;
         boolean profile = false;
         for (int i = 0; i < words.length; i++) {
             switch (words[i]) {
@@ -58,6 +63,7 @@ public final class ContainerBenchmark {
                     }
                     what = words[i];
                 }
+                case "--link" -> wiring = wiring(words, ++i);
                 case "--profile" -> profile = true;
                 case "--turns" -> turns = number(words, ++i);
                 case "--rounds" -> rounds = number(words, ++i);
@@ -69,9 +75,13 @@ public final class ContainerBenchmark {
                 default -> refuse("no such option: " + words[i]);
             }
         }
+        if (wiring != Wiring.VETH && !List.of("", "--kernel", "--many", "--rules").contains(what)) {
+            refuse("--link cannot be combined with " + what);
+        }
         System.out.println(Origin.here(Path.of(System.getProperty("warren.checkout"))).text());
+        System.out.println("links: " + wiring);
 
-        compare(contenders(what), what, profile, turns, rounds, seconds);
+        compare(contenders(what, wiring), what, profile, turns, rounds, seconds);
     }
 
     private static int number(String[] words, int at) {
@@ -79,6 +89,16 @@ public final class ContainerBenchmark {
             refuse(words[at - 1] + " needs a number from 1 to 999");
         }
         return Integer.parseInt(words[at]);
+    }
+
+    private static Wiring wiring(String[] words, int at) {
+        for (Wiring each : Wiring.values()) {
+            if (at < words.length && words[at].equals(each.toString())) {
+                return each;
+            }
+        }
+        refuse("--link needs one of " + List.of(Wiring.values()));
+        return Wiring.VETH;
     }
 
     private static void refuse(String reason) {
@@ -124,23 +144,26 @@ public final class ContainerBenchmark {
                 each.stream().map(Table::number).collect(Collectors.joining(" + ")));
     }
 
-    private static List<Supplier<TwoHosts>> contenders(String what) {
+    private static List<Supplier<TwoHosts>> contenders(String what, Wiring wiring) {
+        Supplier<TwoHosts> plainVxlan = () -> ByHand.vxlan(wiring);
         return switch (what) {
             case "--kernel" ->
                     List.of(
-                            ByHand::wireguard,
-                            ByHand::wireguard,
-                            () -> WithWarren.attach(WithWarren.kernel()),
-                            () -> WithWarren.attach(WithWarren.kernelWithoutFastPath()));
+                            () -> ByHand.wireguardWithMasquerading(wiring),
+                            () -> ByHand.wireguardWithMasquerading(wiring),
+                            () -> ByHand.wireguardWithoutFirewall(wiring),
+                            () -> WithWarren.attach(WithWarren.kernel(wiring)),
+                            () -> WithWarren.attach(WithWarren.kernelWithoutFastPath(wiring)),
+                            () -> WithWarren.attach(WithWarren.userspace(wiring)));
             case "--docker" ->
                     List.of(
                             WithDocker::overlay,
                             WithDocker::overlay,
-                            () -> WithDocker.warren(WithWarren.vxlan()),
-                            () -> WithDocker.warren(WithWarren.userspace()));
+                            () -> WithDocker.warren(WithWarren.vxlan(wiring)),
+                            () -> WithDocker.warren(WithWarren.userspace(wiring)));
             case "--relay" ->
                     List.of(
-                            () -> WithWarren.attach(WithWarren.userspace()),
+                            () -> WithWarren.attach(WithWarren.userspace(wiring)),
                             ByHand::twoHops,
                             WithWarren::relayed);
             case "--websocket" -> List.of(WithWarren::relayed, WithWebSocket::fast);
@@ -157,20 +180,20 @@ public final class ContainerBenchmark {
                             WithDevice::warren);
             case "--rules" ->
                     List.of(
-                            WithRules::one,
-                            WithRules::one,
-                            WithRules::many,
-                            WithRules::manyWithRange,
-                            WithRules::none,
-                            WithRules::noneAmongMany);
-            case "--many" -> List.of(ByHand::vxlan, ByHand::vxlan, WithWarren::large);
+                            plainVxlan,
+                            plainVxlan,
+                            () -> WithRules.none(wiring),
+                            () -> WithRules.one(wiring),
+                            () -> WithRules.many(wiring),
+                            () -> WithRules.manyWithRange(wiring));
+            case "--many" -> List.of(plainVxlan, plainVxlan, () -> WithWarren.large(wiring));
             default ->
                     List.of(
-                            ByHand::vxlan,
-                            ByHand::vxlan,
-                            () -> WithWarren.attach(WithWarren.vxlan()),
-                            () -> WithWarren.attach(WithWarren.vxlanWithoutFastPath()),
-                            () -> WithWarren.attach(WithWarren.userspace()));
+                            plainVxlan,
+                            plainVxlan,
+                            () -> WithWarren.attach(WithWarren.vxlan(wiring)),
+                            () -> WithWarren.attach(WithWarren.vxlanWithoutFastPath(wiring)),
+                            () -> WithWarren.attach(WithWarren.userspace(wiring)));
         };
     }
 }

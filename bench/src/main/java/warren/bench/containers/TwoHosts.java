@@ -12,6 +12,7 @@ import warren.lab.LabException;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.ProcessCost;
+import warren.lab.Wiring;
 
 /// Two connected machines with one container each. Usually they share a LAN:
 ///
@@ -30,8 +31,13 @@ record TwoHosts(
     static final String LAUNCHER = Objects.requireNonNull(System.getProperty("warren.launcher"));
 
     static TwoHosts bare(String name) {
+        return bare(name, Wiring.VETH);
+    }
+
+    static TwoHosts bare(String name, Wiring wiring) {
         Lan lan = new Lan();
-        return new TwoHosts(name, lan.machine("a", 1), lan.machine("b", 2), null, List.of(lan));
+        return new TwoHosts(
+                name, lan.machine("a", 1, wiring), lan.machine("b", 2, wiring), null, List.of(lan));
     }
 
     static TwoHosts single(String name) {

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import warren.control.WhyRequest;
 import warren.lab.WarrenNode;
+import warren.lab.Wiring;
 
 /// Nodes on VXLAN whose server, or its neighbours, have access rules. Every entry names a running
 /// container on the other node.
@@ -16,26 +17,25 @@ final class WithRules {
 
     private WithRules() {}
 
-    static TwoHosts one() {
-        return setUp("one rule of one entry", "ca", 0);
+    static TwoHosts none(Wiring wiring) {
+        return setUp(wiring, "Warren, no rule", null, 0);
     }
 
-    static TwoHosts many() {
-        return setUp("250 rules of ten entries", others() + "ca", CONTAINERS - 1);
+    static TwoHosts one(Wiring wiring) {
+        return setUp(wiring, "Warren, one rule of one entry", "ca", 0);
     }
 
-    /// A range is not in the hash sets, so packets also pass the search tree.
-    static TwoHosts manyWithRange() {
+    static TwoHosts many(Wiring wiring) {
+        return setUp(wiring, "Warren, 250 rules of ten entries", others() + "ca", CONTAINERS - 1);
+    }
+
+    /// A range takes several entries in the fast path's table.
+    static TwoHosts manyWithRange(Wiring wiring) {
         return setUp(
-                "the same, admitted by a port range", others() + "ca:1024-65535", CONTAINERS - 1);
-    }
-
-    static TwoHosts none() {
-        return setUp("no rule", null, 0);
-    }
-
-    static TwoHosts noneAmongMany() {
-        return setUp("no rule, among 250 that have one", null, CONTAINERS);
+                wiring,
+                "the same, admitted by a port range",
+                others() + "ca:1024-65535",
+                CONTAINERS - 1);
     }
 
     private static String others() {
@@ -44,8 +44,9 @@ final class WithRules {
                 .collect(Collectors.joining());
     }
 
-    private static TwoHosts setUp(String name, @Nullable String rule, int neighbours) {
-        TwoHosts hosts = TwoHosts.bare(name);
+    private static TwoHosts setUp(
+            Wiring wiring, String name, @Nullable String rule, int neighbours) {
+        TwoHosts hosts = TwoHosts.bare(name, wiring);
         List<WarrenNode> nodes = WithWarren.connect(hosts, WithWarren.TRUST, "vxlan");
         WarrenNode a = nodes.getFirst();
         WarrenNode b = nodes.getLast();
@@ -57,6 +58,7 @@ final class WithRules {
         a.await(
                 "the client is admitted",
                 agent -> agent.why(new WhyRequest("ca", "cb:5201")).good());
+        b.await("all take the fast path", agent -> agent.fastPath().containers() == neighbours + 1);
         return hosts;
     }
 }

@@ -7,6 +7,7 @@ import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.lab.WarrenNode;
+import warren.lab.Wiring;
 
 /// Nodes with a container each.
 final class WithWarren {
@@ -14,17 +15,17 @@ final class WithWarren {
 
     private WithWarren() {}
 
-    static TwoHosts vxlan() {
-        return nodes("Warren, VXLAN", TRUST, "vxlan");
+    static TwoHosts vxlan(Wiring wiring) {
+        return nodes(wiring, "Warren, VXLAN", TRUST, "vxlan");
     }
 
-    static TwoHosts vxlanWithoutFastPath() {
-        return nodes("Warren, VXLAN, fast path off", TRUST + "\nfast-path = off", "vxlan");
+    static TwoHosts vxlanWithoutFastPath(Wiring wiring) {
+        return nodes(wiring, "Warren, VXLAN, fast path off", TRUST + "\nfast-path = off", "vxlan");
     }
 
     /// VXLAN with 250 containers on each node and 1,000 peers. All but one of each stay idle.
-    static TwoHosts large() {
-        TwoHosts hosts = TwoHosts.bare("Warren, VXLAN, 250 containers, 1,000 peers");
+    static TwoHosts large(Wiring wiring) {
+        TwoHosts hosts = TwoHosts.bare("Warren, VXLAN, 250 containers, 1,000 peers", wiring);
         try {
             List<WarrenNode> nodes = connect(hosts, TRUST, "vxlan");
             attach(hosts);
@@ -50,23 +51,24 @@ final class WithWarren {
         }
     }
 
-    static TwoHosts userspace() {
-        return nodes("Warren, userspace WireGuard", "tunnel = userspace", "direct");
+    static TwoHosts userspace(Wiring wiring) {
+        return nodes(wiring, "Warren, userspace WireGuard", "tunnel = userspace", "direct");
     }
 
-    static TwoHosts kernel() {
-        return nodes("Warren, kernel WireGuard", "tunnel = kernel", "direct");
+    static TwoHosts kernel(Wiring wiring) {
+        return nodes(wiring, "Warren, kernel WireGuard", "tunnel = kernel", "direct");
     }
 
-    static TwoHosts kernelWithoutFastPath() {
+    static TwoHosts kernelWithoutFastPath(Wiring wiring) {
         return nodes(
+                wiring,
                 "Warren, kernel WireGuard, fast path off",
                 "tunnel = kernel\nfast-path = off",
                 "direct");
     }
 
-    private static TwoHosts nodes(String name, String configuration, String path) {
-        TwoHosts hosts = TwoHosts.bare(name);
+    private static TwoHosts nodes(Wiring wiring, String name, String configuration, String path) {
+        TwoHosts hosts = TwoHosts.bare(name, wiring);
         connect(hosts, configuration, path);
         return hosts;
     }
