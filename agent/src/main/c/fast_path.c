@@ -26,21 +26,24 @@
 typedef struct __sk_buff skb_t;
 
 HELPER(void *, map_lookup_elem, void *map, const void *key);
+HELPER(long, map_update_elem, void *map, const void *key, const void *value, __u64 flags);
+HELPER(__u64, ktime_get_ns, void);
 HELPER(long, skb_pull_data, skb_t *skb, __u32 length);
 HELPER(long, skb_store_bytes, skb_t *skb, __u32 offset, const void *from, __u32 length, __u64 flags);
 HELPER(long, l4_csum_replace, skb_t *skb, __u32 offset, __u64 from, __u64 to, __u64 size);
 HELPER(long, skb_adjust_room, skb_t *skb, __s32 difference, __u32 mode, __u64 flags);
 HELPER(long, skb_change_head, skb_t *skb, __u32 length, __u64 flags);
+HELPER(long, skb_change_type, skb_t *skb, __u32 type);
 HELPER(long, skb_change_proto, skb_t *skb, __be16 protocol, __u64 flags);
 HELPER(__u32, get_hash_recalc, skb_t *skb);
 HELPER(__u32, get_prandom_u32, void);
 HELPER(int, redirect, __u32 ifindex, __u64 flags);
+HELPER(long, clone_redirect, skb_t *skb, __u32 ifindex, __u64 flags);
 HELPER(int, redirect_peer, __u32 ifindex, __u64 flags);
-HELPER(int, redirect_neigh, __u32 ifindex, struct bpf_redir_neigh *next_hop, int size, __u64 flags);
+HELPER(int, redirect_neigh, __u32 ifindex, const struct bpf_redir_neigh *next_hop, int size, __u64 flags);
 
 enum {
     NORMAL_PATH = TC_ACT_UNSPEC, // unlike TC_ACT_OK, this also runs later filters
-    FAMILY_IPV4 = 2,
     FRAGMENT_BITS = 0x3fff,
     IPV6_MINIMUM_MTU = 1280,
     ECN_BITS = 3,
@@ -50,6 +53,7 @@ enum {
     VXLAN_FLAGS = 0x08000000,
     FIRST_SOURCE_PORT = 512,
     UNPRIVILEGED_PORT = 1024,
+    TRACKED_SECONDS = 10, // well below conntrack's shortest default timeout for UDP, 30 s
     // Flags of bpf_skb_adjust_room that older headers lack.
     ENCAP_L2_ETH = 1 << 6,
     DECAP_L4_UDP = 1 << 10,
@@ -66,7 +70,7 @@ struct ethernet {
     __be16 type;
 };
 
-// Maps. The agent writes these structures in Destination.java and FastPath.java.
+// Maps. The agent writes these structures in Destination.java, Permit.java, BridgePorts.java and FastPath.java.
 
 enum kind { NORMAL, CONTAINER, TUNNEL, VXLAN };
 
@@ -86,6 +90,32 @@ struct destination {
     __be32 remote;
     struct mac to_mac; // of frames to this destination
     struct mac from_mac;
+    struct bpf_redir_neigh next_hop; // of VXLAN packets: the peer, or a gateway
+    bool has_rule;                   // for a container: whether it has an access rule
+    bool bridged;                    // for a peer: whether `lan` is a bridge
+};
+
+struct bridge {
+    __u32 link;
+    struct mac mac;
+};
+
+// A prefix of the traffic that a container's access rule admits.
+struct permit {
+    __u32 length;
+    __be32 server;
+    __be32 client; // 0 for any
+    __be16 protocol;
+    __be16 port; // of the server
+};
+
+// A UDP flow, in the direction that leads away from a container with an access rule.
+struct flow {
+    __be32 source;
+    __be32 destination;
+    __be16 source_port;
+    __be16 destination_port;
+    __u32 ethertype;
 };
 
 struct settings {
@@ -110,6 +140,12 @@ struct map {
 SECTION("maps")
 struct map destinations = {BPF_MAP_TYPE_LPM_TRIE, sizeof(struct prefix), sizeof(struct destination), 1 << 17,
                            BPF_F_NO_PREALLOC};
+SECTION("maps")
+struct map permits = {BPF_MAP_TYPE_LPM_TRIE, sizeof(struct permit), sizeof(__u8), 1 << 16, BPF_F_NO_PREALLOC};
+// When each flow last took the normal path, in nanoseconds.
+SECTION("maps") struct map udp_flows = {BPF_MAP_TYPE_LRU_HASH, sizeof(struct flow), sizeof(__u64), 1 << 12, 0};
+// The bridge of each port on which VXLAN packets are taken before the bridge sees them.
+SECTION("maps") struct map bridge_ports = {BPF_MAP_TYPE_HASH, sizeof(__u32), sizeof(struct bridge), 16, 0};
 SECTION("maps") struct map settings = {BPF_MAP_TYPE_ARRAY, sizeof(__u32), sizeof(struct settings), 1, 0};
 SECTION("maps") struct map vxlan_bytes = {BPF_MAP_TYPE_PERCPU_ARRAY, sizeof(__u32), sizeof(struct byte_counts), 1, 0};
 // Holds the marker link. The kernel empties this map when that link is deleted, which turns the fast path off.
@@ -150,6 +186,8 @@ struct packet {
     __u32 segment; // the length on the wire, after segmentation offload
     __be32 source; // the last 32 bits for IPv6
     __be32 destination;
+    __be16 source_port; // 0 for ICMP
+    __be16 destination_port;
     __be16 ethertype;
     __u16 mss; // 0 unless this is a SYN with that option
     __u8 protocol;
@@ -235,6 +273,8 @@ INLINE bool parse_tcp(skb_t *skb, struct packet *packet) {
     if (!tcp) {
         return false;
     }
+    packet->source_port = tcp->source;
+    packet->destination_port = tcp->dest;
     __u32 length = tcp->doff * 4;
     if (length < sizeof *tcp || packet->header + length > packet->length) {
         return false;
@@ -256,10 +296,15 @@ INLINE bool parse_tcp(skb_t *skb, struct packet *packet) {
 // The ruleset drops forged VXLAN packets, wherever they come from.
 INLINE bool parse_udp(skb_t *skb, struct packet *packet) {
     const struct udphdr *udp = pull(skb, packet->offset + packet->header, sizeof *udp);
+    if (!udp) {
+        return false;
+    }
+    packet->source_port = udp->source;
+    packet->destination_port = udp->dest;
     if (skb->gso_size) {
         packet->segment = packet->header + sizeof *udp + skb->gso_size;
     }
-    return udp && udp->dest != NET16(VXLAN_PORT);
+    return udp->dest != NET16(VXLAN_PORT);
 }
 
 // The ruleset also drops forged "fragmentation needed" messages.
@@ -284,6 +329,54 @@ INLINE bool parse(skb_t *skb, struct packet *packet) {
     default:
         return packet->protocol == (ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6) && parse_icmp(skb, packet);
     }
+}
+
+// Access rules. See docs/adr/0034-access-rules-on-the-fast-path.md.
+
+INLINE bool admits(__be32 server, __be32 client, __u8 protocol, __be16 port) {
+    struct permit key = {8 * (sizeof key - sizeof key.length), server, client, NET16(protocol), port};
+    if (bpf_map_lookup_elem(&permits, &key)) {
+        return true;
+    }
+    key.client = 0;
+    return bpf_map_lookup_elem(&permits, &key) != NULL;
+}
+
+INLINE bool is_recent(const struct flow *flow, __u64 now) {
+    const __u64 *tracked = bpf_map_lookup_elem(&udp_flows, flow);
+    return tracked && (__s64)(now - *tracked) < TRACKED_SECONDS * 1000000000LL;
+}
+
+// Whether conntrack has an entry for a UDP flow. The ruleset needs that entry once the client has lost its access, to
+// tell which end started the flow. So a datagram of the protected container takes the normal path now and then. The
+// client's datagrams prove nothing, because the client can make conntrack ignore them, for example by a bad checksum.
+INLINE bool is_tracked(const struct packet *packet) {
+    __u64 now = bpf_ktime_get_ns();
+    struct flow forward = {packet->source, packet->destination, packet->source_port, packet->destination_port,
+                           packet->ethertype};
+    if (packet->from->has_rule && !is_recent(&forward, now)) {
+        bpf_map_update_elem(&udp_flows, &forward, &now, BPF_ANY);
+        return false;
+    }
+    struct flow reverse = {packet->destination, packet->source, packet->destination_port, packet->source_port,
+                           packet->ethertype};
+    return !packet->to->has_rule || is_recent(&reverse, now);
+}
+
+// Each end that has a rule must admit the other end at its own port. The answer is then the same for both directions of
+// a flow, and a source port never admits a packet to a container that has a rule.
+INLINE bool passes_rules(const struct packet *packet) {
+    if (!packet->to->has_rule && !packet->from->has_rule) {
+        return true;
+    }
+    if (packet->to->has_rule &&
+        !admits(packet->destination, packet->source, packet->protocol, packet->destination_port)) {
+        return false;
+    }
+    if (packet->from->has_rule && !admits(packet->source, packet->destination, packet->protocol, packet->source_port)) {
+        return false;
+    }
+    return packet->protocol != IPPROTO_UDP || is_tracked(packet);
 }
 
 // Checks that all three programs share.
@@ -368,6 +461,19 @@ INLINE int deliver(skb_t *skb, struct packet *packet) {
     return prepare_delivery(skb, packet) ? bpf_redirect_peer(packet->to->link, 0) : TC_ACT_SHOT;
 }
 
+// Hands the packet to the tunnel. Routing would detach it from its socket, and a redirect does not. TCP's small queues
+// would then limit a stream to two large packets in kernel WireGuard, which is too little for its workers to batch. No
+// helper detaches a packet, but a clone has no socket.
+INLINE int encrypt(skb_t *skb, const struct packet *packet) {
+    if (!rewrite(skb, packet)) {
+        return TC_ACT_SHOT;
+    }
+    if (!skb->gso_size || packet->protocol != IPPROTO_TCP) {
+        return bpf_redirect(packet->to->link, 0);
+    }
+    return bpf_clone_redirect(skb, packet->to->link, 0) ? TC_ACT_SHOT : TC_ACT_STOLEN;
+}
+
 // VXLAN (RFC 7348), as the kernel's driver sends it.
 
 // Fails without a change if the packet is already encapsulated.
@@ -414,16 +520,12 @@ INLINE int encapsulate(skb_t *skb, struct packet *packet) {
         return TC_ACT_SHOT;
     }
     bytes->sent += packet->length;
-    struct bpf_redir_neigh next_hop;
-    __builtin_memset(&next_hop, 0, sizeof next_hop);
-    next_hop.nh_family = FAMILY_IPV4;
-    next_hop.ipv4_nh = packet->to->remote;
-    return bpf_redirect_neigh(packet->to->lan, &next_hop, sizeof next_hop, 0);
+    return bpf_redirect_neigh(packet->to->lan, &packet->to->next_hop, sizeof packet->to->next_hop, 0);
 }
 
 // Reads no further than the host's own stack would, because all of its traffic passes here.
 INLINE bool is_for_vxlan_port(skb_t *skb) {
-    if (skb->protocol != NET16(ETH_P_IP) || !is_for_this_link(skb)) {
+    if (skb->protocol != NET16(ETH_P_IP) || skb->vlan_present) {
         return false;
     }
     const struct encapsulation *outer = pull(skb, ETH_HLEN, offsetof(struct encapsulation, flags));
@@ -442,9 +544,20 @@ INLINE bool same_mac(const struct mac *one, const struct mac *other) {
     return one->words[0] == other->words[0] && one->words[1] == other->words[1] && one->words[2] == other->words[2];
 }
 
+// Whether the frame is addressed to this host on the link `lan`, or on a port of that bridge.
+INLINE bool arrived_on(const skb_t *skb, __u32 lan) {
+    __u32 link = skb->ifindex;
+    if (link == lan) {
+        return skb->pkt_type == PACKET_HOST;
+    }
+    const struct bridge *bridge = bpf_map_lookup_elem(&bridge_ports, &link);
+    const struct ethernet *frame = at(skb, 0, sizeof *frame);
+    return bridge && frame && bridge->link == lan && same_mac(&frame->to, &bridge->mac);
+}
+
 // Whether the packet came from the node that owns its inner source address, on the link that leads there.
 INLINE bool is_from(const struct destination *peer, const skb_t *skb, const struct encapsulation *outer) {
-    return peer->lan == skb->ifindex && outer->ip.saddr == peer->remote && outer->ip.daddr == peer->local &&
+    return peer->lan && arrived_on(skb, peer->lan) && outer->ip.saddr == peer->remote && outer->ip.daddr == peer->local &&
            same_mac(&outer->ethernet.to, &peer->from_mac) && same_mac(&outer->ethernet.from, &peer->to_mac);
 }
 
@@ -469,6 +582,13 @@ INLINE int decapsulate(skb_t *skb, struct packet *packet) {
     if (bytes) {
         bytes->received += packet->length;
     }
+    if (packet->from->bridged) {
+        if (packet->from->lan == skb->ifindex) {
+            // br_netfilter may have attached a conntrack entry. Most kernels remove it only in the veth driver.
+            return prepare_delivery(skb, packet) ? bpf_redirect(packet->to->link, 0) : TC_ACT_SHOT;
+        }
+        bpf_skb_change_type(skb, PACKET_HOST); // a port need not have the bridge's address
+    }
     return deliver(skb, packet);
 }
 
@@ -477,14 +597,15 @@ INLINE int decapsulate(skb_t *skb, struct packet *packet) {
 SECTION("wr_container") int from_container(skb_t *skb) {
     struct packet packet = {.offset = ETH_HLEN, .ethertype = skb->protocol};
     if (!is_for_this_link(skb) || !route(skb, &packet) || packet.from->link != skb->ifindex ||
-        !is_on_network_of(packet.from, packet.destination) || packet.source == packet.destination) {
+        !is_on_network_of(packet.from, packet.destination) || packet.source == packet.destination ||
+        !passes_rules(&packet)) {
         return NORMAL_PATH;
     }
     switch (packet.to->kind) {
     case CONTAINER:
         return deliver(skb, &packet);
     case TUNNEL:
-        return rewrite(skb, &packet) ? bpf_redirect(packet.to->link, 0) : TC_ACT_SHOT;
+        return encrypt(skb, &packet);
     default:
         return encapsulate(skb, &packet);
     }
@@ -494,7 +615,7 @@ SECTION("wr_container") int from_container(skb_t *skb) {
 SECTION("wr_tunnel") int from_tunnel(skb_t *skb) {
     struct packet packet = {.ethertype = skb->protocol};
     if (!route(skb, &packet) || packet.from->link != skb->ifindex || !is_on_network_of(packet.to, packet.source) ||
-        bpf_skb_change_head(skb, ETH_HLEN, 0)) {
+        !passes_rules(&packet) || bpf_skb_change_head(skb, ETH_HLEN, 0)) {
         return NORMAL_PATH;
     }
     const struct settings *cluster = only_entry(&settings);
@@ -520,7 +641,7 @@ SECTION("wr_lan") int from_lan(skb_t *skb) {
         return NORMAL_PATH;
     }
     __u8 ecn = outer->ip.tos & ECN_BITS; // the driver passes a congestion mark on: RFC 6040
-    return ecn == 0 || ecn == packet.ecn ? decapsulate(skb, &packet) : NORMAL_PATH;
+    return (ecn == 0 || ecn == packet.ecn) && passes_rules(&packet) ? decapsulate(skb, &packet) : NORMAL_PATH;
 }
 
 // Holds a qdisc that is not needed at present, and marks it as Warren's.

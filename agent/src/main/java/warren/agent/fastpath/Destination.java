@@ -18,8 +18,15 @@ public sealed interface Destination {
     /// @param link the host's end of its veth pair
     /// @param first the lowest address of its network
     /// @param last the highest
+    /// @param hasRule whether only the traffic in the [PermitTable] may take the fast path
     record Local(
-            int link, int mtu, IpAddress first, IpAddress last, MacAddress mac, MacAddress hostMac)
+            int link,
+            int mtu,
+            IpAddress first,
+            IpAddress last,
+            MacAddress mac,
+            MacAddress hostMac,
+            boolean hasRule)
             implements Destination {}
 
     /// Another node.
@@ -31,8 +38,13 @@ public sealed interface Destination {
             implements Destination {}
 
     /// The outer addresses and the inner Ethernet addresses of VXLAN packets to a peer.
+    ///
+    /// @param bridged whether the link is a bridge
+    /// @param nextHop `remote`, or the gateway that leads there, which may have an IPv6 address
     record Lan(
             int link,
+            boolean bridged,
+            IpAddress nextHop,
             IpAddress local,
             IpAddress remote,
             MacAddress localMac,
@@ -40,13 +52,14 @@ public sealed interface Destination {
 
     /// As `struct destination` in the program.
     default byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate(44).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer out = ByteBuffer.allocate(68).order(ByteOrder.LITTLE_ENDIAN);
         switch (this) {
             case Normal _ -> {}
             case Local local -> {
                 out.putInt(1).putInt(local.link).putInt(local.mtu);
                 out.putInt((int) local.first.low()).putInt((int) local.last.low());
                 putMacs(out, local.mac, local.hostMac);
+                out.put(64, (byte) (local.hasRule ? 1 : 0));
             }
             case Remote remote -> {
                 Lan lan = remote.lan;
@@ -59,6 +72,10 @@ public sealed interface Destination {
                             .put(lan.local.toBytes())
                             .put(lan.remote.toBytes());
                     putMacs(out, lan.remoteMac, lan.localMac);
+                    out.order(ByteOrder.LITTLE_ENDIAN)
+                            .putInt(lan.nextHop.isV4() ? 2 : 10) // AF_INET or AF_INET6
+                            .put(lan.nextHop.toBytes())
+                            .put(65, (byte) (lan.bridged ? 1 : 0));
                 }
             }
         }

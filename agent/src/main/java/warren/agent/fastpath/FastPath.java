@@ -51,6 +51,8 @@ public final class FastPath implements AutoCloseable {
     private final Rtnetlink links;
     private final TrafficControl tc;
     private final DestinationTable destinations;
+    private final PermitTable permits;
+    private final BridgePorts bridgePorts;
     private boolean supportsVxlan;
 
     @GuardedBy("this")
@@ -61,6 +63,8 @@ public final class FastPath implements AutoCloseable {
         this.links = links;
         this.tc = tc;
         this.destinations = new DestinationTable(new Trie(object.map("destinations")));
+        this.permits = new PermitTable(object.map("permits"));
+        this.bridgePorts = new BridgePorts(object.map("bridge_ports"), links);
     }
 
     /// Loads the programs, without attaching them.
@@ -104,6 +108,14 @@ public final class FastPath implements AutoCloseable {
 
     public DestinationTable destinations() {
         return destinations;
+    }
+
+    public PermitTable permits() {
+        return permits;
+    }
+
+    public BridgePorts bridgePorts() {
+        return bridgePorts;
     }
 
     public Filters filters() throws IOException {

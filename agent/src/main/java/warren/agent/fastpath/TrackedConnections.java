@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import warren.linux.conntrack.Connection;
 import warren.linux.conntrack.ConnectionTable;
@@ -33,11 +33,13 @@ public record TrackedConnections(List<IpPrefix> overlay) {
         }
     }
 
-    /// Makes conntrack pick up the TCP connections of these addresses again. It has missed their
+    /// Makes conntrack pick up the TCP connections that have moved again. It has missed their
     /// packets on the fast path, and would call the next ones invalid, which firewalls drop.
     ///
     /// An established connection keeps its entry, which tells a stateful firewall who opened it.
-    public void resume(Predicate<IpAddress> moved) {
+    ///
+    /// @param moved tests a connection's two addresses, in both orders
+    public void resume(BiPredicate<IpAddress, IpAddress> moved) {
         try (ConnectionTable table = ConnectionTable.open()) {
             for (Connection each : table.find(it -> isStale(it, moved))) {
                 if (each.assured()) {
@@ -51,12 +53,13 @@ public record TrackedConnections(List<IpPrefix> overlay) {
         }
     }
 
-    private boolean isStale(Connection connection, Predicate<IpAddress> moved) {
+    private boolean isStale(Connection connection, BiPredicate<IpAddress, IpAddress> moved) {
         return connection.protocol() == TCP
                 && !connection.dnat()
                 && !connection.snat()
                 && isInside(connection)
-                && (moved.test(connection.initiator()) || moved.test(connection.responder()));
+                && (moved.test(connection.initiator(), connection.responder())
+                        || moved.test(connection.responder(), connection.initiator()));
     }
 
     private boolean isInside(Connection connection) {

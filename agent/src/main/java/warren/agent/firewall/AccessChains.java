@@ -22,16 +22,21 @@ import warren.net.IpPrefix;
 ///
 /// Every packet from a client is checked, so that losing access also stops open connections.
 /// Packets are dropped rather than rejected, so that a new client's second SYN succeeds.
+///
+/// Conntrack does not see the TCP connections on the fast path. When one moves here, conntrack
+/// takes the next sender for the client. If that is the protected container, the packets of a
+/// client that has lost its access would pass as replies, so such connections get a label.
 final class AccessChains {
-    private static final String CHAIN = "wr_access";
+    /// The conntrack label of a TCP connection whose first tracked packet came from a protected
+    /// container and was no SYN. Unlike marks, labels are not overwritten by other programs' rules.
+    static final int PICKED_UP = 119;
+
+    private static final String REPLY_CHAIN = "wr_access";
+    private static final String CHAIN = "wr_clients";
 
     /// Conntrack may take a SYN for a reply if it has an entry from the address's previous
     /// container.
-    private static final String REPLIES =
-            """
-            ct direction reply meta l4proto != tcp return
-            ct direction reply tcp flags & (syn | ack) != syn return
-            """;
+    private static final String TCP_REPLY = "ct direction reply tcp flags & (syn | ack) != syn ";
 
     private record Family(String match, int version, UnaryOperator<IpAddress> address) {
         String type() {
@@ -90,7 +95,8 @@ final class AccessChains {
 
     /// @param refused the counters' initial values by link; null if the kernel has no named
     /// counters
-    void addFilters(@Nullable Map<String, Long> refused) {
+    /// @param labels whether the kernel has conntrack labels
+    void addFilters(@Nullable Map<String, Long> refused, boolean labels) {
         if (filters.targets().isEmpty()) {
             return;
         }
@@ -98,8 +104,18 @@ final class AccessChains {
                 "wr_protected",
                 "typeof iifname",
                 filters.targets().stream().map(it -> NftScript.quote(it.link())));
-        script.add(Hook.EARLY_FORWARD, "oifname @wr_protected jump " + CHAIN);
-        script.add(CHAIN, REPLIES);
+        if (labels) {
+            script.add(
+                    Hook.EARLY_FORWARD,
+                    "ct state new tcp flags & syn != syn iifname @wr_protected oifname @wr_inside"
+                            + " ct label set "
+                            + PICKED_UP);
+            script.add(REPLY_CHAIN, "ct label " + PICKED_UP + " goto " + CHAIN);
+        }
+        script.add(Hook.EARLY_FORWARD, "oifname @wr_protected jump " + REPLY_CHAIN);
+        script.add(REPLY_CHAIN, "ct direction reply meta l4proto != tcp return");
+        script.add(REPLY_CHAIN, TCP_REPLY + "return");
+        script.add(REPLY_CHAIN, "goto " + CHAIN);
         if (!filters.local().isEmpty()) {
             nodeLinks.forEach(link -> script.add(CHAIN, "iifname " + link + " jump wr_local"));
             dropSources("wr_local", filters.local());
@@ -169,12 +185,35 @@ final class AccessChains {
                 }
             }
         }
+        addOwnConnections(target);
         if (refused == null) {
             script.add(chain(target), "$drop");
         } else {
             script.counter(counter(target.link()), refused.getOrDefault(target.link(), 0L));
             script.add(chain(target), "counter name " + counter(target.link()) + " drop");
         }
+    }
+
+    /// Accepts the replies of a labelled connection if no named client can have opened it, because
+    /// the container's port is outside those that the rule lists for names. Conntrack also picks up
+    /// the container's own connections, for example after `conntrack -F`.
+    private void addOwnConnections(Target target) {
+        int first = Integer.MAX_VALUE;
+        int last = -1;
+        for (Permit permit : target.permits()) {
+            if (permit.sources() != null && !permit.protocols().equals(List.of("udp"))) {
+                first = Math.min(first, permit.firstPort());
+                last = Math.max(last, permit.lastPort());
+            }
+        }
+        if (first > 0) {
+            String outside = last < 0 ? "" : "tcp dport != " + range(first, last) + " ";
+            script.add(chain(target), TCP_REPLY + outside + "return");
+        }
+    }
+
+    private static String range(int first, int last) {
+        return first + (first == last ? "" : "-" + last);
     }
 
     private List<String> sourceMatches(@Nullable List<IpAddress> sources) {
@@ -194,9 +233,7 @@ final class AccessChains {
     }
 
     private static List<String> portMatches(Permit permit) {
-        String range =
-                permit.firstPort()
-                        + (permit.firstPort() == permit.lastPort() ? "" : "-" + permit.lastPort());
+        String range = range(permit.firstPort(), permit.lastPort());
         return permit.protocols().isEmpty()
                 ? List.of("")
                 : permit.protocols().stream().map(it -> it + " dport " + range + " ").toList();

@@ -40,6 +40,11 @@ public enum NftFeature {
             "connections to a removed container time out instead of being refused",
             "chain wr_reset { type nat hook prerouting priority 100; %s %s; }"
                     .formatted(UnusedAddresses.UNROUTED, UnusedAddresses.RESET)),
+    CONNECTION_LABELS(
+            "CONFIG_NF_CONNTRACK_LABELS",
+            "containers with an access rule do not use the fast path",
+            "chain wr_label { ct label set %1$d; ct label %1$d; }"
+                    .formatted(AccessChains.PICKED_UP)),
     DYNAMIC_SETS(
             "dynamic nftables sets",
             "underlay hosts that use overlay addresses are not reported",

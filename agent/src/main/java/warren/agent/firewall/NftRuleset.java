@@ -171,7 +171,7 @@ public record NftRuleset(
             TransportRules.closeUdp(script);
         }
         IsolationRules.addForwarding(script, isolation, borrowed, !access.targets().isEmpty());
-        rules.addFilters(counted ? refused : null);
+        rules.addFilters(counted ? refused : null, !missing.contains(NftFeature.CONNECTION_LABELS));
         if (counted) {
             CounterPair.addUnderlay(script, senders, devices);
         }

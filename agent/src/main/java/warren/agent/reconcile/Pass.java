@@ -14,6 +14,7 @@ import warren.agent.container.Container;
 import warren.agent.device.gateway.GatewayStep;
 import warren.agent.fastpath.steering.FastPathStep;
 import warren.agent.feature.NodeCore;
+import warren.agent.firewall.AccessFilters;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.HostNetwork;
@@ -106,7 +107,7 @@ public final class Pass {
 
         // 2. Close what the plan forbids. The fast path is first, because it bypasses the ruleset.
         access.cancelGrantsOutside(admissions);
-        fastPath.restrict(planned, admissions.filters().quarantined(), attached);
+        fastPath.restrict(planned, admissions.filters(), attached);
         if (before != null && vxlan.stopUntrusted(planned, before)) {
             fastPath.withdrawInherited();
         }
@@ -118,6 +119,7 @@ public final class Pass {
         // 3. Open the host's firewall and create interfaces, now that the ruleset guards them.
         firewall.open(before == null ? underlay() : new HostNetwork(before), found);
         fastPath.checkRules(filter);
+        fastPath.admitClients();
         StartedTunnel tunnel = null;
         if (before != null) {
             routes.enableForwarding(planned, before, found);
@@ -170,7 +172,8 @@ public final class Pass {
             if (before != null) {
                 firewall.readHost(planned, before);
             }
-            if (!admissions.filters().quarantined().isEmpty()) {
+            // An earlier agent's programs may admit more than these filters do.
+            if (!admissions.filters().equals(AccessFilters.NONE)) {
                 fastPath.withdrawInherited();
             }
             firewall.load(planned, admissions, vxlan.near());

@@ -57,6 +57,7 @@ public final class MemoryHost implements Host {
     private final FakeTunnel tunnel = new FakeTunnel(kernel);
     private final FakeAttacher attacher = new FakeAttacher(kernel);
     private final MemoryFilter filter = new MemoryFilter(kernel);
+    private boolean inheritedFastPath;
 
     /// How far the wall clock is ahead.
     private long skewSeconds;
@@ -195,7 +196,18 @@ public final class MemoryHost implements Host {
 
     @Override
     public boolean turnOffFastPath() {
-        return false;
+        boolean wasOn = inheritedFastPath;
+        inheritedFastPath = false;
+        return wasOn;
+    }
+
+    /// Simulates the programs that an earlier agent has left running.
+    public void inheritFastPath() {
+        inheritedFastPath = true;
+    }
+
+    public boolean runsInheritedFastPath() {
+        return inheritedFastPath;
     }
 
     @Override

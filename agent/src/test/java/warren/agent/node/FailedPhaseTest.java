@@ -96,6 +96,20 @@ class FailedPhaseTest {
         }
     }
 
+    /// Their table may admit a client whose grant the new agent gives back after loading its rules.
+    @Test
+    void anEarlierAgentsProgramsStopBeforeAccessRulesAreLoaded() throws IOException {
+        a.kill();
+        a.host().inheritFastPath();
+        Set<Boolean> running = new HashSet<>();
+        a.host().filter().onLoad(() -> running.add(a.host().runsInheritedFastPath()));
+
+        a.restart();
+        pass(3);
+
+        assertEquals(Set.of(false), running);
+    }
+
     /// A dead peer has no VXLAN entry left to remove.
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STOP_VXLAN")

@@ -3,6 +3,7 @@ package warren.agent.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.reconcile.WiredNode.permit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.config.FastPathMode;
 import warren.agent.kernel.VxlanDevice;
 import warren.control.FastPathStatus;
@@ -28,21 +30,47 @@ import warren.lab.Await;
 class FastPathDifferentialTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
 
-    @Test
-    void forwardsWhatTheRulesetForwards(@TempDir Path directory) throws IOException {
-        assertSameOutput(directory, 20_000);
+    /// How the node reaches its VXLAN peer.
+    enum Lan {
+        DIRECT,
+        GATEWAY,
+        IPV6_GATEWAY,
+        BRIDGE,
+        BRIDGE_PORT;
+
+        void applyTo(WiredNode node) throws IOException {
+            switch (this) {
+                case DIRECT -> {}
+                case GATEWAY -> node.routeLan("192.0.2.9");
+                case IPV6_GATEWAY -> node.routeLan("fe80::9");
+                case BRIDGE, BRIDGE_PORT -> node.bridgeLan(this == BRIDGE_PORT);
+            }
+        }
     }
 
-    static void assertSameOutput(Path directory, int count) throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void forwardsWhatTheRulesetForwards(Lan lan, @TempDir Path directory) throws IOException {
+        assertSameOutput(directory, lan, 20_000);
+    }
+
+    static void assertSameOutput(Path directory, Lan lan, int count) throws IOException {
         try (WiredNode normal = new WiredNode(FastPathMode.OFF, directory);
                 WiredNode fast = new WiredNode(FastPathMode.AUTO, directory)) {
+            for (WiredNode node : List.of(normal, fast)) {
+                lan.applyTo(node);
+                // The packets go to port 80, and come from ports above 5000.
+                node.protect(
+                        "10.100.200.3",
+                        permit("/tcp", "10.100.200.2"),
+                        permit(":80", "10.100.200.9"),
+                        permit(":5000-9000", "10.100.200.10"),
+                        permit(":1-30000/udp", "*"));
+            }
             FastPathStatus status = fast.fastPath.status();
             assertEquals(WiredNode.CONTAINERS.size() - 1, status.containers(), status::summary);
             boolean oldKernel = System.getProperty("os.version").startsWith("5.10.");
             assertEquals(oldKernel, status.summary().contains("VXLAN needs"), status::summary);
-            for (WiredNode node : List.of(normal, fast)) {
-                node.protect("10.100.200.3", "n10.100.200.2/tcp, *:1-30000/udp");
-            }
             Map<String, Integer> surplus = new TreeMap<>(); // on the fast path
             RandomPackets packets = new RandomPackets(SEED, true);
             for (int i = 0; i < count; i++) {
@@ -80,7 +108,7 @@ class FastPathDifferentialTest {
         try {
             node.drain(
                     (link, bytes) -> {
-                        if (!isArp(link, bytes)) {
+                        if (!WiredNode.isArp(link, bytes)) {
                             surplus.merge(
                                     link + " " + comparable(link, bytes),
                                     sign,
@@ -90,11 +118,6 @@ class FastPathDifferentialTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /// The node repeats these on a timer.
-    private static boolean isArp(String link, byte[] frame) {
-        return !link.equals(WiredNode.TUNNEL) && ByteBuffer.wrap(frame).getChar(12) == 0x0806;
     }
 
     /// Checks and clears what is random in a VXLAN packet: the outer ID and source port.

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.FastPathMode;
 import warren.agent.kernel.ByteCounts;
@@ -220,14 +221,18 @@ class FastPathStepTest {
         assertFast(false);
     }
 
-    @Test
-    void aPeerBehindAGatewayIsLeftToTheDriver() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void vxlanUsesItInBothDirections(FastPathDifferentialTest.Lan lan) throws IOException {
         node = new WiredNode(FastPathMode.AUTO, directory);
-        node.sh(
-                "ip route add 192.0.2.2 via 192.0.2.9; ip neighbour add 192.0.2.9 lladdr 2:0:0:0:0:9 dev eth0");
-        node.pass();
+        lan.applyTo(node);
 
-        assertFast(false);
+        assertFast(true);
+        assertEquals(List.of(LOCAL), outputOf(packets.vxlan(REMOTE, LOCAL)));
+        assertEquals(new ByteCounts(100, 100), node.fastPath.vxlanBytes());
+        assertEquals(
+                lan != FastPathDifferentialTest.Lan.BRIDGE,
+                node.sh("tc filter show dev eth0 ingress").contains("wr_lan"));
     }
 
     /// These packets arrive while the sender's ruleset is flushed.

@@ -6,12 +6,30 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import warren.agent.reconcile.FastPathDifferentialTest.Lan;
 
-/// The verifier and the helper functions differ between kernels.
+/// The verifier, the helper functions and conntrack differ between kernels.
 @Tag("kernel")
 class KernelFastPathTest {
+    @TempDir Path directory;
+
     @Test
-    void forwardsWhatTheRulesetForwards(@TempDir Path directory) throws IOException {
-        FastPathDifferentialTest.assertSameOutput(directory, 4000);
+    void forwardsWhatTheRulesetForwards() throws IOException {
+        FastPathDifferentialTest.assertSameOutput(directory, Lan.DIRECT, 4000);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = "DIRECT", mode = EnumSource.Mode.EXCLUDE)
+    void doesSoOnOtherNetworks(Lan lan) throws IOException {
+        FastPathDifferentialTest.assertSameOutput(directory, lan, 4000);
+    }
+
+    @Tag("long")
+    @Test
+    void clientsComeAndGo() throws IOException {
+        AccessDifferentialTest.assertSameVerdicts(directory, 6);
     }
 }

@@ -108,15 +108,37 @@ final class RandomPackets {
                 offload);
     }
 
+    /// A packet that arrives on the link of its source.
+    ///
+    /// @param transport the TCP, UDP or ICMP message
+    Packet between(
+            String source, String destination, boolean ipv4, int protocol, byte[] transport) {
+        byte[] ip =
+                ipv4
+                        ? ipv4(
+                                IpAddress.parse(source),
+                                IpAddress.parse(destination),
+                                protocol,
+                                transport)
+                        : ipv6(source, destination, protocol, transport);
+        if (WiredNode.CONTAINERS.contains(source)) {
+            return new Packet(
+                    source, ByteBuffer.wrap(frame(WiredNode.HOST_MAC, new MacAddress(0x0a), ip)));
+        }
+        return REMOTE.subList(0, 3).contains(source)
+                ? vxlan(source, ip)
+                : new Packet(WiredNode.TUNNEL, ByteBuffer.wrap(ip));
+    }
+
     Packet vxlan(String source, String destination) {
+        return vxlan(source, ip(source, destination));
+    }
+
+    private Packet vxlan(String source, byte[] ip) {
         NodeRecord owner = source.equals("10.100.9.2") ? WiredNode.ONE_WAY : WiredNode.VXLAN;
         List<NodeRecord> nodes =
                 List.of(WiredNode.VXLAN, WiredNode.ONE_WAY, WiredNode.FAR, WiredNode.SELF);
-        byte[] inner =
-                frame(
-                        mac(WiredNode.SELF),
-                        mac(usually(owner, any(nodes))),
-                        ip(source, destination));
+        byte[] inner = frame(mac(WiredNode.SELF), mac(usually(owner, any(nodes))), ip);
         ByteBuffer udp = ByteBuffer.allocate(16 + inner.length);
         udp.putChar((char) (int) usually(512 + random.nextInt(512), 1024))
                 .putChar((char) (int) usually(4789, 4790));

@@ -7,25 +7,30 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.Eventually;
-import warren.agent.access.AccessControl;
+import warren.agent.access.Admissions;
 import warren.agent.config.FastPathMode;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
+import warren.agent.container.Ports;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.steering.FastPathStep;
+import warren.agent.firewall.AccessFilters;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
@@ -43,8 +48,6 @@ import warren.agent.map.SelectedPath;
 import warren.agent.map.TunnelHealth;
 import warren.agent.member.MembersView;
 import warren.agent.process.Tool;
-import warren.agent.store.RuntimeBackup;
-import warren.agent.store.StateDirectory;
 import warren.agent.store.TestNodes;
 import warren.agent.tunnel.FakeTunnel;
 import warren.agent.tunnel.Tunnel;
@@ -126,7 +129,7 @@ final class WiredNode implements AutoCloseable {
     private FirewallStep firewall;
     private KernelStep routes;
     private VxlanStep vxlan;
-    private AccessControl access;
+    private final Map<String, List<AccessFilters.Permit>> rules = new TreeMap<>();
     FastPathStep fastPath;
 
     WiredNode(FastPathMode mode, Path directory) throws IOException {
@@ -327,12 +330,6 @@ final class WiredNode implements AutoCloseable {
                         List.of(),
                         0,
                         () -> 53);
-        access =
-                new AccessControl(
-                        StateDirectory.open(directory),
-                        RuntimeBackup.in(directory),
-                        SELF.id(),
-                        new Random(1));
         routes = new KernelStep(kernel, vxlan);
     }
 
@@ -351,7 +348,7 @@ final class WiredNode implements AutoCloseable {
                     fastPath.checkRules(filter);
                     routes.enableForwarding(map.get(), before, found);
                     if (vxlan.prepare(before, 0, found)) {
-                        firewall.load(map.get(), access.plan(map.get()), vxlan.near());
+                        firewall.load(map.get(), admissions(), vxlan.near());
                     }
                     fastPath.apply(
                             map.get(),
@@ -365,16 +362,61 @@ final class WiredNode implements AutoCloseable {
     private void secure(List<IpPrefix> trusted) throws IOException {
         Snapshot before = kernel.snapshot();
         vxlan.publish(before, trusted);
-        fastPath.restrict(map.get(), List.of(), null);
+        fastPath.restrict(map.get(), admissions().filters(), null);
         if (vxlan.stopUntrusted(map.get(), before)) {
             fastPath.withdrawInherited();
         }
         firewall.readHost(map.get(), before);
-        firewall.load(map.get(), access.plan(map.get()), vxlan.near());
+        firewall.load(map.get(), admissions(), vxlan.near());
+    }
+
+    private Admissions admissions() {
+        List<AccessFilters.Target> targets = new ArrayList<>();
+        rules.forEach(
+                (address, permits) ->
+                        targets.add(
+                                new AccessFilters.Target(
+                                        container(address).hostInterface(),
+                                        IpAddress.parse(address),
+                                        permits)));
+        List<IpAddress> local = CONTAINERS.stream().map(IpAddress::parse).toList();
+        return rules.isEmpty()
+                ? new Admissions(AccessFilters.NONE, Map.of())
+                : new Admissions(new AccessFilters(targets, local, List.of()), Map.of());
+    }
+
+    /// An entry of an access rule, with addresses in place of its name.
+    ///
+    /// @param ports as after a name, such as `:80/tcp`
+    /// @param clients `*` for anyone
+    static AccessFilters.Permit permit(String ports, String... clients) {
+        Ports parsed = Ports.parse(ports);
+        return new AccessFilters.Permit(
+                List.of(clients).contains("*")
+                        ? null
+                        : Stream.of(clients).map(IpAddress::parse).toList(),
+                ports.isEmpty()
+                        ? List.of()
+                        : parsed.protocols().stream()
+                                .map(it -> it.name().toLowerCase(Locale.ROOT))
+                                .toList(),
+                parsed.first(),
+                parsed.last());
+    }
+
+    /// Changes whom a protected container admits, with the steps of a partial pass.
+    void admit(String address, AccessFilters.Permit... permits) throws IOException {
+        rules.put(address, List.of(permits));
+        run(
+                () -> {
+                    secure(List.of(TRUSTED));
+                    fastPath.admitClients();
+                });
     }
 
     /// Gives a container an access rule.
-    void protect(String address, String rule) throws IOException {
+    void protect(String address, AccessFilters.Permit... permits) throws IOException {
+        rules.put(address, List.of(permits));
         Container bare = container(address);
         Container next =
                 new Container(
@@ -384,13 +426,47 @@ final class WiredNode implements AutoCloseable {
                         null,
                         bare.address(),
                         bare.interfaceName(),
-                        AccessRule.parse(rule));
+                        AccessRule.parse("client"));
         map.update(
                 local ->
                         local.withContainers(
                                 local.containers().stream()
                                         .map(it -> it.equals(bare) ? next : it)
                                         .toList()));
+        pass();
+    }
+
+    /// Moves this node's LAN address to a bridge, with the LAN's link as its port. The port
+    /// gets another MAC address.
+    ///
+    /// @param learnt whether the bridge knows on which port the VXLAN peer is
+    void bridgeLan(boolean learnt) throws IOException {
+        sh(
+                """
+                ip link add br0 address %s up type bridge mcast_snooping 0
+                ip link set eth0 address 2:0:0:0:0:77 master br0
+                ip address flush dev eth0
+                ip address add %s/24 dev br0
+                ip neighbour add %s lladdr %s dev br0
+                """
+                        .formatted(HOST_MAC, OWN, address(VXLAN), farMac(LAN)));
+        if (learnt) {
+            sh("bridge fdb add " + farMac(LAN) + " dev eth0 master static");
+        }
+        Eventually.holds(
+                "the bridge has a carrier", () -> !sh("ip link show br0").contains("NO-CARRIER"));
+        pass();
+    }
+
+    /// Routes the VXLAN peer through a gateway.
+    void routeLan(String gateway) throws IOException {
+        sh(
+                """
+                ip neighbour add %1$s lladdr 2:0:0:0:0:9 dev eth0
+                ip route add %2$s via %3$s %1$s dev eth0
+                """
+                        .formatted(
+                                gateway, address(VXLAN), gateway.contains(":") ? "inet6" : "inet"));
         pass();
     }
 
@@ -479,6 +555,11 @@ final class WiredNode implements AutoCloseable {
                                         .toArray(ValueLayout.JAVA_BYTE));
                     }
                 });
+    }
+
+    /// The node repeats these on a timer.
+    static boolean isArp(String link, byte[] frame) {
+        return !link.equals(TUNNEL) && ByteBuffer.wrap(frame).getChar(12) == 0x0806;
     }
 
     /// The last byte of each address from which conntrack knows a TCP connection.

@@ -51,6 +51,12 @@ final class NeighbourCodec {
                 .field8(0);
     }
 
+    /// The link of a neighbour or forwarding entry.
+    static int link(PayloadReader in) {
+        in.skip(4);
+        return in.field32();
+    }
+
     /// Null for a message of another kind (a bridge's forwarding entries come as neighbours of
     /// family `AF_BRIDGE`), and for a malformed one; `in` reports the latter.
     static @Nullable Neighbour decode(PayloadReader in) {

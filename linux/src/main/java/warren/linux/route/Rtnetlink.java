@@ -299,6 +299,26 @@ public final class Rtnetlink implements AutoCloseable {
         return list("fdb", RtnetlinkConstants.RTM_GETNEIGH, FdbCodec.query(link), FdbCodec::decode);
     }
 
+    /// The index of the port on which a bridge has seen an address outside any VLAN; 0 if it has
+    /// not. A bridge that filters VLANs learns no such entries. Needs Linux 5.0.
+    public int bridgePort(int bridge, MacAddress address) throws IOException {
+        String operation = "fdb get " + address;
+        var query =
+                NeighbourCodec.header(RtnetlinkConstants.AF_BRIDGE, 0, 0, 0)
+                        .u32(RtnetlinkConstants.NDA_MASTER, bridge)
+                        .bytes(RtnetlinkConstants.NDA_LLADDR, address.toBytes());
+        var request = new NetlinkRequest(operation, RtnetlinkConstants.RTM_GETNEIGH, 0, query);
+        try {
+            var found = NetlinkMessage.decode(operation, socket.ask(request), NeighbourCodec::link);
+            return found.isEmpty() ? 0 : found.getFirst();
+        } catch (NetlinkException e) {
+            if (e.errno() == Errno.ENOENT || e.errno() == Errno.ENODEV) {
+                return 0;
+            }
+            throw e;
+        }
+    }
+
     public void fdbReplace(FdbEntry entry) throws IOException {
         execute(
                 "fdb replace " + entry.linkAddress(),

@@ -91,6 +91,7 @@ public final class RtnetlinkConstants {
     static final int NDA_DST = 1;
     static final int NDA_LLADDR = 2;
     static final int NDA_IFINDEX = 8;
+    static final int NDA_MASTER = 9;
     static final int NTF_SELF = 1 << 1;
 
     static final int RTNLGRP_LINK = 1;

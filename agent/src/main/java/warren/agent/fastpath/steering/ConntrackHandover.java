@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import warren.agent.fastpath.Destination;
+import warren.agent.fastpath.Permit;
 import warren.agent.fastpath.TrackedConnections;
 import warren.agent.map.NetworkMap;
 import warren.net.IpAddress;
@@ -41,15 +42,36 @@ final class ConntrackHandover {
         fast = stillFast;
         if (!moved.isEmpty()) {
             connections.resume(
-                    address -> {
+                    (address, _) -> {
                         IpAddress ipv4 = map.ipv4(address);
                         return ipv4 != null && moved.stream().anyMatch(it -> it.contains(ipv4));
                     });
         }
     }
 
+    /// A protected container's own connections to a client may have used the client's permit.
+    void permitsRevoked(NetworkMap map, List<Permit> revoked) {
+        Set<Permit> pairs = new HashSet<>();
+        for (Permit permit : revoked) {
+            if (map.container(IpAddress.v4(permit.server())) != null) {
+                pairs.add(Permit.allTraffic(permit.server(), permit.client()));
+            }
+        }
+        if (!pairs.isEmpty()) {
+            connections.resume(
+                    (one, other) -> {
+                        IpAddress server = map.ipv4(one);
+                        IpAddress client = map.ipv4(other);
+                        return server != null
+                                && client != null
+                                && pairs.contains(
+                                        Permit.allTraffic((int) server.low(), (int) client.low()));
+                    });
+        }
+    }
+
     void turnedOff() {
         fast = Set.of();
-        connections.resume(_ -> true);
+        connections.resume((_, _) -> true);
     }
 }

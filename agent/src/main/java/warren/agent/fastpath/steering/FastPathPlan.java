@@ -3,6 +3,7 @@ package warren.agent.fastpath.steering;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.fastpath.Destination;
@@ -34,13 +35,14 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination
         return new FastPathPlan(tunnel, others, lans);
     }
 
-    Map<Integer, FastPath.Hook> hooks() {
+    Map<Integer, FastPath.Hook> hooks(Set<Integer> bridgePorts) {
         Map<Integer, FastPath.Hook> hooks = new HashMap<>();
         if (tunnel != 0) {
             hooks.put(tunnel, FastPath.Hook.TUNNEL);
         }
         ports.values().forEach(port -> hooks.put(port.link, FastPath.Hook.CONTAINER));
         lans.values().forEach(lan -> hooks.put(lan.link(), FastPath.Hook.LAN));
+        bridgePorts.forEach(port -> hooks.put(port, FastPath.Hook.LAN));
         return hooks;
     }
 
@@ -75,7 +77,14 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination
         IpAddress last =
                 IpAddress.v4(
                         (int) (first.low() + network.size() - 1)); // isolated networks lie above
-        return new Destination.Local(port.link, map.mtu(), first, last, port.mac, port.hostMac);
+        return new Destination.Local(
+                port.link,
+                map.mtu(),
+                first,
+                last,
+                port.mac,
+                port.hostMac,
+                container.rule() != null);
     }
 
     /// Both directions must take the same path. So if the fast path cannot receive a peer's VXLAN

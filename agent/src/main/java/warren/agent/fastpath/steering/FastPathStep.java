@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.FastPathMode;
@@ -16,6 +17,7 @@ import warren.agent.fastpath.Filters;
 import warren.agent.fastpath.TrackedConnections;
 import warren.agent.feature.Feature;
 import warren.agent.feature.Registry;
+import warren.agent.firewall.AccessFilters;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.ByteCounts;
@@ -59,10 +61,6 @@ public final class FastPathStep implements Feature {
 
     private record Active(Loaded programs, FastPathPlan plan) implements State {}
 
-    /// @param veto see [FastPathVeto#find]
-    /// @param quarantined the addresses that must stay on the normal path
-    private record Limits(@Nullable String veto, List<IpAddress> quarantined) {}
-
     /// The kernel's last refusal, and when to try again.
     private record Failure(String reason, long pauseNanos, long retryNanos) {}
 
@@ -77,8 +75,9 @@ public final class FastPathStep implements Feature {
     private volatile FastPathStatus status;
 
     private State state = Inactive.UNCONTROLLED;
-    private Limits limits = new Limits(null, List.of());
+    private Limits limits = Limits.NONE;
     private Limits appliedLimits = limits;
+    private AdmittedTraffic admitted = AdmittedTraffic.NONE;
     private @Nullable Failure failure;
 
     public FastPathStep(Host host, Kernel kernel, ClusterDescriptor cluster, FastPathMode mode) {
@@ -109,20 +108,34 @@ public final class FastPathStep implements Feature {
     }
 
     /// Moves each destination whose table entry no longer matches `map` to the normal path, until
-    /// the next [#apply].
+    /// the next [#apply]. Does the same for the clients that the access rules no longer admit.
     ///
     /// @param relinked a container that has a new link; null if there is none
-    public void restrict(
-            NetworkMap map, List<IpAddress> quarantined, @Nullable Container relinked) {
-        limits = new Limits(limits.veto, quarantined);
+    public void restrict(NetworkMap map, AccessFilters access, @Nullable Container relinked) {
+        admitted = AdmittedTraffic.of(access);
+        limits = limits.withAccess(access.quarantined(), admitted);
         if (state instanceof Active(Loaded programs, FastPathPlan before)) {
             FastPathPlan plan = before.without(relinked);
-            for (IpAddress address : quarantined) {
+            for (IpAddress address : access.quarantined()) {
                 plan = plan.without(map.container(address));
             }
             state = new Active(programs, plan);
             try {
                 programs.fastPath.destinations().restrict(plan.destinations(map));
+                conntrack.permitsRevoked(
+                        map, programs.fastPath.permits().restrict(admitted.permits()));
+            } catch (IOException e) {
+                fail(e);
+            }
+        }
+    }
+
+    /// Lets the new clients of the last [#restrict] use the fast path, once the ruleset admits
+    /// them.
+    public void admitClients() {
+        if (state instanceof Active active) {
+            try {
+                active.programs.fastPath.permits().set(admitted.permits());
             } catch (IOException e) {
                 fail(e);
             }
@@ -132,7 +145,7 @@ public final class FastPathStep implements Feature {
     /// Turns the fast path off at once if the host's packet filters need to see container traffic.
     public void checkRules(PacketFilter filter) {
         String veto = FastPathVeto.find(mode, filter);
-        limits = new Limits(veto, limits.quarantined);
+        limits = limits.withFilter(veto, filter);
         if (veto != null) {
             withdraw(veto);
         }
@@ -180,7 +193,7 @@ public final class FastPathStep implements Feature {
     /// Prepares a new container's link before it comes up, so that the container later joins the
     /// fast path without losing a packet. A CNI container's link must stay free for other plugins.
     public void prepare(Container container) {
-        if (limits.veto == null && failure == null && !container.isCni()) {
+        if (limits.veto() == null && failure == null && !container.isCni()) {
             try {
                 load().fastPath.prepare(container.hostInterface());
             } catch (IOException e) {
@@ -203,8 +216,9 @@ public final class FastPathStep implements Feature {
     /// Puts all eligible containers and peers on the fast path.
     public void apply(NetworkMap map, Snapshot snapshot, int tunnel) {
         appliedLimits = limits;
-        if (limits.veto != null) {
-            withdraw(limits.veto);
+        String veto = limits.veto();
+        if (veto != null) {
+            withdraw(veto);
         } else if (map.local().containers().isEmpty()) {
             withdraw("this node has no containers");
         } else if (failure != null && host.nanoTime() - failure.retryNanos < 0) {
@@ -236,12 +250,14 @@ public final class FastPathStep implements Feature {
         boolean inherited = state == Inactive.UNCONTROLLED;
         Filters filters = with.fastPath.filters();
         FastPathPlan next =
-                with.survey.run(
-                        map, limits.quarantined, snapshot, filters, tunnel, host.nanoTime());
+                with.survey.run(map, limits, snapshot, filters, tunnel, host.nanoTime());
         state = Inactive.UNCONTROLLED; // until the table and the programs are both in place
         Map<IpPrefix, Destination> table = next.destinations(map);
+        with.fastPath.permits().set(admitted.permits());
         with.fastPath.destinations().set(table);
-        with.fastPath.attach(filters, next.hooks());
+        Set<Integer> ports =
+                with.fastPath.bridgePorts().update(next.lans().values(), snapshot, filters);
+        with.fastPath.attach(filters, next.hooks(ports));
         state = new Active(with, next);
         failure = null;
 

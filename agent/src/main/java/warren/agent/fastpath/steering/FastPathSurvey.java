@@ -63,14 +63,14 @@ final class FastPathSurvey {
 
     FastPathPlan run(
             NetworkMap map,
-            List<IpAddress> quarantined,
+            Limits limits,
             Snapshot snapshot,
             Filters filters,
             int tunnel,
             long nowNanos)
             throws IOException {
         excluded.clear();
-        Map<String, FastPathPlan.Port> ports = ports(map, quarantined, snapshot, filters, nowNanos);
+        Map<String, FastPathPlan.Port> ports = ports(map, limits, snapshot, filters, nowNanos);
         if (filters.hasForeignIngress(tunnel)) {
             exclude("other nodes", "another program has an ingress filter on the tunnel");
             return new FastPathPlan(0, ports, Map.of());
@@ -98,11 +98,7 @@ final class FastPathSurvey {
     }
 
     private Map<String, FastPathPlan.Port> ports(
-            NetworkMap map,
-            List<IpAddress> quarantined,
-            Snapshot snapshot,
-            Filters filters,
-            long nowNanos)
+            NetworkMap map, Limits limits, Snapshot snapshot, Filters filters, long nowNanos)
             throws IOException {
         Set<IpAddress> held = translated(map);
         Map<String, Link> links = snapshot.linksByName();
@@ -116,12 +112,11 @@ final class FastPathSurvey {
                 continue;
             }
             long seenNanos = waiting.getOrDefault(link.index(), nowNanos);
+            String limit = limits.exclusion(container);
             if (map.local().addresses().hasConflict(container)) {
                 exclude(container.title(), "address conflict");
-            } else if (container.rule() != null) {
-                exclude(container.title(), "access rule");
-            } else if (quarantined.contains(container.address())) {
-                exclude(container.title(), "quarantined address");
+            } else if (limit != null) {
+                exclude(container.title(), limit);
             } else if (filters.isForeign(link.index())) {
                 exclude(container.title(), "another program has a qdisc or tc filter on the link");
             } else if (held.contains(container.address())) {
@@ -162,35 +157,35 @@ final class FastPathSurvey {
                 continue;
             }
             Route route = kernel.routeTo(remote);
+            Link link = route == null ? null : snapshot.link(route.link());
             String name = "node " + peer.record().name();
             if (!fastPath.supportsVxlan()) {
                 exclude(name, "VXLAN needs Linux 5.13");
             } else if (filters.isForeign(device.index())) {
                 exclude(name, "another program has a qdisc or tc filter on " + VxlanDevice.NAME);
-            } else if (route == null || route.source() == null || !isOnEthernet(route, snapshot)) {
-                exclude(
-                        name,
-                        "VXLAN needs a direct route on an Ethernet link that is neither a bridge nor in a VRF");
+            } else if (route == null
+                    || route.type() != Route.Type.UNICAST
+                    || route.source() == null
+                    || link == null
+                    || link.address() == null
+                    || link.master() != 0) {
+                exclude(name, "VXLAN needs a route on an Ethernet link that is not in a VRF");
             } else if (filters.hasForeignIngress(route.link())) {
                 exclude(name, "another program has an ingress filter on the LAN's link");
             } else {
                 MacAddress theirs = VxlanDevice.mac(peer.address());
-                var lan = new Destination.Lan(route.link(), route.source(), remote, own, theirs);
+                var lan =
+                        new Destination.Lan(
+                                link.index(),
+                                "bridge".equals(link.kind()),
+                                Objects.requireNonNullElse(route.gateway(), remote),
+                                route.source(),
+                                remote,
+                                own,
+                                theirs);
                 lans.put(peer.id(), lan);
             }
         }
         return lans;
-    }
-
-    /// Bridges are excluded. With `br_netfilter`, a VXLAN packet from a bridge already has the
-    /// outer connection's conntrack entry, which older kernels would carry into the container.
-    private static boolean isOnEthernet(Route route, Snapshot snapshot) {
-        Link link = snapshot.link(route.link());
-        return route.type() == Route.Type.UNICAST
-                && route.gateway() == null
-                && link != null
-                && link.address() != null
-                && link.master() == 0
-                && !"bridge".equals(link.kind());
     }
 }

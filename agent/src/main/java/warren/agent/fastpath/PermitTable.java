@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.fastpath;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import warren.linux.bpf.BpfMap;
+
+/// Updates the program's table of the traffic that access rules admit. Traffic without an entry
+/// takes the normal path, so every subset of the wanted entries is safe. Confined to the reconcile
+/// loop.
+public final class PermitTable {
+    /// As `permits` in the program.
+    public static final int CAPACITY = 1 << 16;
+
+    private static final byte[] UNUSED_VALUE = {0};
+
+    private final BpfMap map;
+    private final Set<Permit> installed = new HashSet<>();
+
+    PermitTable(BpfMap map) {
+        this.map = map;
+    }
+
+    /// Deletes the entries that are not wanted, and returns them.
+    public List<Permit> restrict(Set<Permit> wanted) throws IOException {
+        List<Permit> unwanted = installed.stream().filter(it -> !wanted.contains(it)).toList();
+        for (Permit permit : unwanted) {
+            map.delete(permit.encode());
+            installed.remove(permit);
+        }
+        return unwanted;
+    }
+
+    /// @param wanted at most [#CAPACITY] entries
+    public void set(Set<Permit> wanted) throws IOException {
+        var _ = restrict(wanted);
+        for (Permit permit : wanted) {
+            if (!installed.contains(permit)) {
+                map.put(permit.encode(), UNUSED_VALUE);
+                installed.add(permit);
+            }
+        }
+    }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.fastpath.steering;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.firewall.NftFeature;
+import warren.agent.firewall.PacketFilter;
+import warren.net.IpAddress;
+
+/// What the packet filters keep on the normal path. A change needs a full pass.
+///
+/// @param veto why all traffic must take the normal path; see [FastPathVeto#find]
+/// @param supportsRules whether the ruleset can take over the connections of protected containers
+/// @param quarantined this node's addresses that may not send to other nodes
+/// @param omitted see [AdmittedTraffic#omitted]
+record Limits(
+        @Nullable String veto,
+        boolean supportsRules,
+        List<IpAddress> quarantined,
+        Set<IpAddress> omitted) {
+    static final Limits NONE = new Limits(null, true, List.of(), Set.of());
+
+    Limits withFilter(@Nullable String newVeto, PacketFilter filter) {
+        boolean labels = !filter.missing().contains(NftFeature.CONNECTION_LABELS);
+        return new Limits(newVeto, labels, quarantined, omitted);
+    }
+
+    Limits withAccess(List<IpAddress> newQuarantined, AdmittedTraffic admitted) {
+        return new Limits(veto, supportsRules, newQuarantined, admitted.omitted());
+    }
+
+    /// Why a container must take the normal path; null if these limits allow the fast path.
+    @Nullable String exclusion(Container container) {
+        if (quarantined.contains(container.address())) {
+            return "quarantined address";
+        }
+        if (container.rule() != null && !supportsRules) {
+            return "an access rule needs CONFIG_NF_CONNTRACK_LABELS";
+        }
+        return omitted.contains(container.address())
+                ? "this node's access rules admit too many clients and ports"
+                : null;
+    }
+}
