@@ -53,7 +53,10 @@ enum {
     VXLAN_FLAGS = 0x08000000,
     FIRST_SOURCE_PORT = 512,
     UNPRIVILEGED_PORT = 1024,
-    TRACKED_SECONDS = 10, // well below conntrack's shortest default timeout for UDP, 30 s
+    // Conntrack keeps a UDP flow for 30 s, or for 120 s once it has seen the flow for more than 2 s.
+    STREAM_SECONDS = 3,
+    BYPASS_SECONDS = 10,
+    IDLE_SECONDS = 20,
     // Flags of bpf_skb_adjust_room that older headers lack.
     ENCAP_L2_ETH = 1 << 6,
     DECAP_L4_UDP = 1 << 10,
@@ -92,7 +95,7 @@ struct destination {
     struct mac from_mac;
     struct bpf_redir_neigh next_hop; // of VXLAN packets: the peer, or a gateway
     bool has_rule;                   // for a container: whether it has an access rule
-    bool bridged;                    // for a peer: whether `lan` is a bridge
+    bool bridged;                    // for a peer: whether `lan` is a bridge, or a link on top of one
 };
 
 struct bridge {
@@ -116,6 +119,12 @@ struct flow {
     __be16 source_port;
     __be16 destination_port;
     __u32 ethertype;
+};
+
+// When the flow's first and last datagrams took the normal path, in nanoseconds.
+struct tracking {
+    __s64 first;
+    __s64 last;
 };
 
 struct settings {
@@ -142,8 +151,8 @@ struct map destinations = {BPF_MAP_TYPE_LPM_TRIE, sizeof(struct prefix), sizeof(
                            BPF_F_NO_PREALLOC};
 SECTION("maps")
 struct map permits = {BPF_MAP_TYPE_LPM_TRIE, sizeof(struct permit), sizeof(__u8), 1 << 16, BPF_F_NO_PREALLOC};
-// When each flow last took the normal path, in nanoseconds.
-SECTION("maps") struct map udp_flows = {BPF_MAP_TYPE_LRU_HASH, sizeof(struct flow), sizeof(__u64), 1 << 12, 0};
+SECTION("maps")
+struct map udp_flows = {BPF_MAP_TYPE_LRU_HASH, sizeof(struct flow), sizeof(struct tracking), 1 << 12, 0};
 // The bridge of each port on which VXLAN packets are taken before the bridge sees them.
 SECTION("maps") struct map bridge_ports = {BPF_MAP_TYPE_HASH, sizeof(__u32), sizeof(struct bridge), 16, 0};
 SECTION("maps") struct map settings = {BPF_MAP_TYPE_ARRAY, sizeof(__u32), sizeof(struct settings), 1, 0};
@@ -342,25 +351,30 @@ INLINE bool admits(__be32 server, __be32 client, __u8 protocol, __be16 port) {
     return bpf_map_lookup_elem(&permits, &key) != NULL;
 }
 
-INLINE bool is_recent(const struct flow *flow, __u64 now) {
-    const __u64 *tracked = bpf_map_lookup_elem(&udp_flows, flow);
-    return tracked && (__s64)(now - *tracked) < TRACKED_SECONDS * 1000000000LL;
+INLINE __s64 seconds(__s64 count) { return count * 1000000000LL; }
+
+INLINE bool may_bypass(const struct tracking *seen, __s64 now) {
+    return seen && seen->last - seen->first >= seconds(STREAM_SECONDS) && now - seen->last < seconds(BYPASS_SECONDS);
 }
 
-// Whether conntrack has an entry for a UDP flow. The ruleset needs that entry once the client has lost its access, to
-// tell which end started the flow. So a datagram of the protected container takes the normal path now and then. The
-// client's datagrams prove nothing, because the client can make conntrack ignore them, for example by a bad checksum.
+// Whether conntrack has a lasting entry for a UDP flow. The ruleset needs that entry once the client has lost its
+// access, to tell which end started the flow. So the protected container's datagrams take the normal path at first, and
+// then now and again. The client's datagrams prove nothing, because a bad checksum makes conntrack ignore them.
 INLINE bool is_tracked(const struct packet *packet) {
-    __u64 now = bpf_ktime_get_ns();
+    __s64 now = (__s64)bpf_ktime_get_ns();
     struct flow forward = {packet->source, packet->destination, packet->source_port, packet->destination_port,
                            packet->ethertype};
-    if (packet->from->has_rule && !is_recent(&forward, now)) {
-        bpf_map_update_elem(&udp_flows, &forward, &now, BPF_ANY);
-        return false;
+    if (packet->from->has_rule) {
+        const struct tracking *seen = bpf_map_lookup_elem(&udp_flows, &forward);
+        if (!may_bypass(seen, now)) {
+            struct tracking next = {seen && now - seen->last < seconds(IDLE_SECONDS) ? seen->first : now, now};
+            bpf_map_update_elem(&udp_flows, &forward, &next, BPF_ANY);
+            return false;
+        }
     }
     struct flow reverse = {packet->destination, packet->source, packet->destination_port, packet->source_port,
                            packet->ethertype};
-    return !packet->to->has_rule || is_recent(&reverse, now);
+    return !packet->to->has_rule || may_bypass(bpf_map_lookup_elem(&udp_flows, &reverse), now);
 }
 
 // Each end that has a rule must admit the other end at its own port. The answer is then the same for both directions of

@@ -73,7 +73,7 @@ final class CloudNetworkTest {
         Command.Result refusal = a.warren("trust", wrong);
 
         assertEquals(1, refusal.exit());
-        assertTrue(refusal.err().strip().endsWith("this host is on 10.9.0.0/24"), refusal.err());
+        assertTrue(refusal.err().strip().endsWith("routes suggest 10.9.0.0/24"), refusal.err());
     }
 
     @Test

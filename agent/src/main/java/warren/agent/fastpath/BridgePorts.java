@@ -16,11 +16,12 @@ import warren.linux.route.Link;
 import warren.linux.route.MacAddress;
 import warren.linux.route.Neighbour;
 import warren.linux.route.Rtnetlink;
+import warren.net.IpAddress;
 
 /// The ports on which the program takes VXLAN packets before their bridge does. With
 /// `br_netfilter`, which Docker loads, the bridge would pass each packet through the ruleset and
-/// conntrack first. The bridge's own program handles all other ports, so this table affects only
-/// speed. Confined to the reconcile loop.
+/// conntrack first. The bridge's own program handles the packets of all other ports. Confined to
+/// the reconcile loop.
 public final class BridgePorts {
     /// As `bridge_ports` in the program.
     private static final int CAPACITY = 16;
@@ -65,30 +66,40 @@ public final class BridgePorts {
     private Map<Integer, Bridge> find(
             Collection<Destination.Lan> peers, Snapshot snapshot, Filters filters)
             throws IOException {
-        Set<List<?>> nextHops =
+        record NextHop(int link, IpAddress address) {}
+        Set<NextHop> nextHops =
                 peers.stream()
                         .filter(Destination.Lan::bridged)
-                        .map(lan -> List.of(lan.link(), lan.nextHop()))
+                        .map(lan -> new NextHop(lan.link(), lan.nextHop()))
                         .collect(Collectors.toSet());
         Map<Integer, Bridge> found = new HashMap<>();
         for (Neighbour each : nextHops.isEmpty() ? List.<Neighbour>of() : links.neighbours()) {
             MacAddress mac = each.linkAddress();
-            if (mac == null || !nextHops.contains(List.of(each.link(), each.address()))) {
+            if (mac == null || !nextHops.contains(new NextHop(each.link(), each.address()))) {
                 continue;
             }
             Link bridge = snapshot.link(each.link());
+            if (bridge == null || !"bridge".equals(bridge.kind()) || bridge.address() == null) {
+                continue;
+            }
             Link port = snapshot.link(links.bridgePort(each.link(), mac));
-            if (bridge != null
-                    && bridge.address() != null
-                    && port != null
+            if (port != null
                     && port.master() == bridge.index()
-                    && !"tun".equals(port.kind()) // libvirt and Proxmox add qdiscs of their own
+                    && !leadsToGuest(port, snapshot)
                     && !filters.hasForeignIngress(port.index())
                     && found.size() < CAPACITY) {
                 found.put(port.index(), new Bridge(bridge.index(), bridge.address()));
             }
         }
         return found;
+    }
+
+    /// libvirt, Proxmox and Incus add their own qdiscs to the ports of guests, and prevent spoofing
+    /// with rules that the program would bypass. A veth that is the only port is the uplink of a
+    /// host that is itself a container.
+    private static boolean leadsToGuest(Link port, Snapshot snapshot) {
+        long ports = snapshot.links().stream().filter(it -> it.master() == port.master()).count();
+        return "tun".equals(port.kind()) || ("veth".equals(port.kind()) && ports > 1);
     }
 
     private static byte[] key(int link) {

@@ -39,7 +39,7 @@ public sealed interface Destination {
 
     /// The outer addresses and the inner Ethernet addresses of VXLAN packets to a peer.
     ///
-    /// @param bridged whether the link is a bridge
+    /// @param bridged whether the link is a bridge, or a VLAN or MACVLAN on top of one
     /// @param nextHop `remote`, or the gateway that leads there, which may have an IPv6 address
     record Lan(
             int link,

@@ -33,8 +33,8 @@ public record TrackedConnections(List<IpPrefix> overlay) {
         }
     }
 
-    /// Makes conntrack pick up the TCP connections that have moved again. It has missed their
-    /// packets on the fast path, and would call the next ones invalid, which firewalls drop.
+    /// Lets conntrack resume the TCP connections that have left the fast path. It has missed their
+    /// packets, and would call the next ones invalid, which firewalls drop.
     ///
     /// An established connection keeps its entry, which tells a stateful firewall who opened it.
     ///

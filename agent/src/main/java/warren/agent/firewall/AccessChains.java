@@ -3,9 +3,11 @@ package warren.agent.firewall;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,8 @@ final class AccessChains {
     /// The conntrack label of a TCP connection whose first tracked packet came from a protected
     /// container and was no SYN. Unlike marks, labels are not overwritten by other programs' rules.
     static final int PICKED_UP = 119;
+
+    private static final int FIRST_EPHEMERAL_PORT = 32768;
 
     private static final String REPLY_CHAIN = "wr_access";
     private static final String CHAIN = "wr_clients";
@@ -198,16 +202,27 @@ final class AccessChains {
     /// the container's port is outside those that the rule lists for names. Conntrack also picks up
     /// the container's own connections, for example after `conntrack -F`.
     private void addOwnConnections(Target target) {
-        int first = Integer.MAX_VALUE;
-        int last = -1;
+        // Two spans keep the rule short, and leave out most of the ephemeral ports.
+        Map<Boolean, IntSummaryStatistics> spans = new TreeMap<>();
         for (Permit permit : target.permits()) {
             if (permit.sources() != null && !permit.protocols().equals(List.of("udp"))) {
-                first = Math.min(first, permit.firstPort());
-                last = Math.max(last, permit.lastPort());
+                IntSummaryStatistics span =
+                        spans.computeIfAbsent(
+                                permit.firstPort() >= FIRST_EPHEMERAL_PORT,
+                                _ -> new IntSummaryStatistics());
+                span.accept(permit.firstPort());
+                span.accept(permit.lastPort());
             }
         }
-        if (first > 0) {
-            String outside = last < 0 ? "" : "tcp dport != " + range(first, last) + " ";
+        if (spans.values().stream().noneMatch(span -> span.getMin() == 0)) { // 0: all ports
+            String outside =
+                    spans.values().stream()
+                            .map(
+                                    span ->
+                                            "tcp dport != "
+                                                    + range(span.getMin(), span.getMax())
+                                                    + " ")
+                            .collect(Collectors.joining());
             script.add(chain(target), TCP_REPLY + outside + "return");
         }
     }

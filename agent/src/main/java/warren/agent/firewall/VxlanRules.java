@@ -76,7 +76,7 @@ final class VxlanRules {
             }
         }
         script.add(chain, "goto wr_vxlan_forged");
-        // No router lies on the path to a neighbour, so "fragmentation needed" about one is forged.
+        // VXLAN packets are sent without DF, so "fragmentation needed" about a peer is forged.
         script.add("wr_too_big", "@th,192,32 %#x $drop".formatted(address.low()));
     }
 

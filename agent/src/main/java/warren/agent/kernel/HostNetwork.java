@@ -184,20 +184,19 @@ public final class HostNetwork {
         return route != null && route.type() == Route.Type.UNICAST;
     }
 
-    /// Whether an address is on-link, and so needs no gateway.
-    public boolean isNear(IpAddress address) {
-        Route route = route(address);
-        return route != null && route.type() == Route.Type.UNICAST && route.gateway() == null;
-    }
-
     /// Whether an address is on-link, or in a subnet that this host belongs to but reaches through
-    /// a
-    /// gateway. Cloud servers with a /32 address reach their private network that way.
-    public boolean isOnOwnNetwork(IpAddress address) {
+    /// a gateway. Cloud servers with a /32 address reach their private network that way.
+    public boolean isNear(IpAddress address) {
         Route route = route(address);
         return route != null
                 && route.type() == Route.Type.UNICAST
                 && (route.gateway() == null || ownAddressIn(route) != null);
+    }
+
+    /// Whether the main table's route to an address has several next hops, and so no single link.
+    public boolean hasMultipathRoute(IpAddress address) {
+        Route route = route(address);
+        return route != null && route.type() == Route.Type.UNICAST && route.link() == 0;
     }
 
     /// The IPv4 subnets that this host belongs to according to its routes.

@@ -19,9 +19,8 @@ import warren.net.IpPrefix;
 record Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> overlay) {
 
     /// Returns a peer's endpoints, best first: both announced and observed, then on a network of
-    /// this host, then the
-    /// other announced ones in their order. An address that was only observed comes last, because
-    /// it may be a NAT's.
+    /// this host, then the other announced ones in their order. An address that was only observed
+    /// comes last, because it may be a NAT's.
     List<Endpoint> of(List<HostPort> announced, @Nullable IpAddress observed, long nowNanos) {
         Set<Endpoint> all = new LinkedHashSet<>();
         for (HostPort each : announced) {
@@ -49,7 +48,7 @@ record Candidates(EndpointNames names, HostNetwork underlay, List<IpPrefix> over
         if (seen && isAnnounced) {
             return 0;
         }
-        return seen ? 3 : underlay.isOnOwnNetwork(each.address()) ? 1 : 2;
+        return seen ? 3 : underlay.isNear(each.address()) ? 1 : 2;
     }
 
     private List<IpAddress> addresses(HostPort each, long nowNanos) {

@@ -264,7 +264,7 @@ final class Peer {
     private boolean isNear(IpAddress address) {
         if (!address.equals(lookedUp)) {
             lookedUp = address;
-            lookedUpIsNear = topology.underlay().isOnOwnNetwork(address);
+            lookedUpIsNear = topology.underlay().isNear(address);
         }
         return lookedUpIsNear;
     }

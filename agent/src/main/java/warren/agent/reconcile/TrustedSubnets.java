@@ -86,7 +86,6 @@ public record TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, Settin
         return "specify the subnet of the LAN or private network, the same on all its nodes"
                 + (subnets.isEmpty()
                         ? ", such as 10.0.0.0/24; `ip route` shows it"
-                        : "; according to `ip route`, this host is on "
-                                + String.join(" and ", subnets));
+                        : "; this host's routes suggest " + String.join(" or ", subnets));
     }
 }

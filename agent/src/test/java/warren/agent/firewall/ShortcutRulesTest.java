@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +89,30 @@ class ShortcutRulesTest {
                 String.join("\n", plain),
                 String.join("\n", fast.stream().filter(it -> !it.contains(shortcut)).toList()),
                 "seed " + SEED);
+    }
+
+    @Test
+    void theTunnelHasNoShortcutPastTheRulesForDnsOrAClosedPort() {
+        NftRuleset.Ports usual = Rulesets.FULL.ports();
+        for (var ports :
+                List.of(usual, new NftRuleset.Ports(53, 40000, 0), usual.onlyWebSocket())) {
+            NftScript script =
+                    new NftScript(
+                            Map.of(
+                                    "port",
+                                    "",
+                                    "overlay4",
+                                    "",
+                                    "gateway",
+                                    "",
+                                    "containers",
+                                    "",
+                                    "tunnel",
+                                    ""));
+            ShortcutRules.addTunnel(script, ports, true);
+
+            assertEquals(ports.equals(usual), script.text().contains("accept"), ports.toString());
+        }
     }
 
     private static List<String> listAfterTraffic(String ruleset) throws IOException {

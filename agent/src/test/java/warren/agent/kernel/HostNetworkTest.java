@@ -65,7 +65,7 @@ class HostNetworkTest {
         assertEquals(
                 List.of("10.0.0.7", "172.29.0.9"),
                 Stream.of("10.0.0.7", "172.29.0.9", "10.5.0.7", "203.0.113.9", "192.0.2.9")
-                        .filter(it -> underlay().isOnOwnNetwork(IpAddress.parse(it)))
+                        .filter(it -> underlay().isNear(IpAddress.parse(it)))
                         .toList());
         assertEquals(
                 Set.of("10.0.0.0/24", "198.51.100.0/24", "172.30.0.0/16"),

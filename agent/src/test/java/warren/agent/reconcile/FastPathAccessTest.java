@@ -9,7 +9,9 @@ import static warren.agent.reconcile.Flow.UDP;
 import static warren.agent.reconcile.WiredNode.permit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.FastPathMode;
 import warren.agent.reconcile.Flow.End;
+import warren.lab.Await;
 
 /// Which traffic of a container with an access rule takes the fast path, and what happens to that
 /// traffic when it returns to the ruleset.
@@ -42,16 +45,28 @@ class FastPathAccessTest {
         return new Flow(new End(from, 40_000), new End(to, port), protocol, true);
     }
 
-    /// Exchanges ten packets in each direction, which is more than a TCP window.
-    private void assertWorks(Flow flow, boolean fast) throws IOException {
-        long before = node.forwarded();
-        for (int i = 0; i < 10; i++) {
-            assertTrue(flow.send(node, flow.opener), flow.toString());
-            assertTrue(flow.send(node, flow.responder), flow.toString());
+    /// Exchanges ten packets in each direction, which is more than a TCP window, and returns how
+    /// many have taken the normal path.
+    private long exchange(Flow flow) {
+        try {
+            long before = node.forwarded();
+            for (int i = 0; i < 10; i++) {
+                assertTrue(flow.send(node, flow.opener), flow.toString());
+                assertTrue(flow.send(node, flow.responder), flow.toString());
+            }
+            return node.forwarded() - before - 20; // without those that Flow adds
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        long normal = node.forwarded() - before - 20; // without those that Flow adds
-        // UDP flows start on the normal path, and return there every ten seconds.
-        assertEquals(fast, normal <= (flow.protocol == UDP ? 6 : 0), normal + " of " + flow);
+    }
+
+    private void assertWorks(Flow flow, boolean fast) throws IOException {
+        if (fast && flow.protocol == UDP) { // it starts on the normal path, for three seconds
+            Await.until(flow + " takes the fast path", () -> exchange(flow) == 0);
+            assertTrue(node.tracksUdpStream());
+        } else {
+            assertEquals(fast ? 0 : 20, exchange(flow), flow.toString());
+        }
     }
 
     @ParameterizedTest
@@ -96,6 +111,27 @@ class FastPathAccessTest {
 
         assertTrue(flow.send(node, flow.responder));
         assertFalse(flow.send(node, flow.opener));
+    }
+
+    @Test
+    void aPermitEndsWithTheRulesetEvenIfThePassThenFails() throws IOException {
+        node.protect(SERVER, permit(":80", CLIENT));
+        Flow flow = flow(CLIENT, SERVER, 80, TCP);
+        assertTrue(flow.open(node));
+
+        node.loadRule(SERVER, permit(":80"));
+
+        assertFalse(flow.send(node, flow.opener));
+    }
+
+    @Test
+    @Tag("long")
+    void aUdpFlowReturnsToConntrackBeforeItsEntryExpires() throws IOException {
+        node.protect(SERVER, permit(":80", CLIENT));
+        Flow flow = flow(CLIENT, SERVER, 80, UDP);
+        assertWorks(flow, true);
+
+        Await.until("conntrack sees the flow", Duration.ofSeconds(30), () -> exchange(flow) > 0);
     }
 
     @Test
@@ -155,7 +191,7 @@ class FastPathAccessTest {
     @ValueSource(strings = {"10.100.10.2", "*"})
     void conntrackMayPickUpAConnectionFromAnUnlistedPort(String client) throws IOException {
         node.protect(
-                SERVER, permit(":80", client), permit(":9000", client), permit("/udp", client));
+                SERVER, permit(":80", client), permit(":50051", client), permit("/udp", client));
         Flow own = flow(SERVER, CLIENT, 80, TCP);
         while (own.nextInHandshake() != null) {
             var _ = own.next(own.nextInHandshake());

@@ -2,6 +2,7 @@
 package warren.agent.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -233,6 +234,29 @@ class FastPathStepTest {
         assertEquals(
                 lan != FastPathDifferentialTest.Lan.BRIDGE,
                 node.sh("tc filter show dev eth0 ingress").contains("wr_lan"));
+    }
+
+    /// Replies could arrive on the other link, where conntrack would call them invalid.
+    @Test
+    void aPeerWithSeveralNextHopsTakesTheNormalPath() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.sh("ip route add 192.0.2.2 nexthop via 192.0.2.9 nexthop via 192.0.2.3 dev eth1");
+        node.pass();
+
+        String summary = node.fastPath.status().summary();
+        assertTrue(summary.contains("not for node n2: its route has several next hops"), summary);
+    }
+
+    @Test
+    void aGuestsPortOfABridgeGetsNoProgram() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.bridgeLan(true);
+        node.sh("ip link add uplink master br0 type veth");
+        node.pass();
+
+        assertFalse(node.sh("tc filter show dev eth0 ingress").contains("wr_lan"));
+        assertEquals(List.of(LOCAL), outputOf(packets.vxlan(REMOTE, LOCAL)));
+        assertEquals(new ByteCounts(100, 0), node.fastPath.vxlanBytes());
     }
 
     /// These packets arrive while the sender's ruleset is flushed.

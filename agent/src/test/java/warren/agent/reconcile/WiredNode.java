@@ -406,12 +406,14 @@ final class WiredNode implements AutoCloseable {
 
     /// Changes whom a protected container admits, with the steps of a partial pass.
     void admit(String address, AccessFilters.Permit... permits) throws IOException {
+        loadRule(address, permits);
+        run(fastPath::admitClients);
+    }
+
+    /// The same for a pass that ends once the ruleset is loaded.
+    void loadRule(String address, AccessFilters.Permit... permits) throws IOException {
         rules.put(address, List.of(permits));
-        run(
-                () -> {
-                    secure(List.of(TRUSTED));
-                    fastPath.admitClients();
-                });
+        run(() -> secure(List.of(TRUSTED)));
     }
 
     /// Gives a container an access rule.
@@ -568,6 +570,13 @@ final class WiredNode implements AutoCloseable {
             return table.find(it -> it.protocol() == 6).stream()
                     .map(it -> (int) it.initiator().low() & 0xff)
                     .collect(Collectors.toSet());
+        }
+    }
+
+    /// Whether conntrack regards a UDP flow as a stream, whose entry has the longer timeout.
+    boolean tracksUdpStream() throws IOException {
+        try (ConnectionTable table = host.run(ConnectionTable::open)) {
+            return !table.find(it -> it.protocol() == 17 && it.assured()).isEmpty();
         }
     }
 

@@ -312,7 +312,7 @@ public final class Rtnetlink implements AutoCloseable {
             var found = NetlinkMessage.decode(operation, socket.ask(request), NeighbourCodec::link);
             return found.isEmpty() ? 0 : found.getFirst();
         } catch (NetlinkException e) {
-            if (e.errno() == Errno.ENOENT || e.errno() == Errno.ENODEV) {
+            if (e.errno() == Errno.ENOENT || e.errno() == Errno.EINVAL) { // or the bridge is gone
                 return 0;
             }
             throw e;

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.Permit;
 import warren.agent.fastpath.TrackedConnections;
@@ -51,22 +52,17 @@ final class ConntrackHandover {
 
     /// A protected container's own connections to a client may have used the client's permit.
     void permitsRevoked(NetworkMap map, List<Permit> revoked) {
-        Set<Permit> pairs = new HashSet<>();
+        record Pair(@Nullable IpAddress server, @Nullable IpAddress client) {}
+        Set<Pair> pairs = new HashSet<>();
         for (Permit permit : revoked) {
-            if (map.container(IpAddress.v4(permit.server())) != null) {
-                pairs.add(Permit.allTraffic(permit.server(), permit.client()));
+            IpAddress server = IpAddress.v4(permit.server());
+            if (map.container(server) != null) {
+                pairs.add(new Pair(server, IpAddress.v4(permit.client())));
             }
         }
         if (!pairs.isEmpty()) {
             connections.resume(
-                    (one, other) -> {
-                        IpAddress server = map.ipv4(one);
-                        IpAddress client = map.ipv4(other);
-                        return server != null
-                                && client != null
-                                && pairs.contains(
-                                        Permit.allTraffic((int) server.low(), (int) client.low()));
-                    });
+                    (one, other) -> pairs.contains(new Pair(map.ipv4(one), map.ipv4(other))));
         }
     }
 

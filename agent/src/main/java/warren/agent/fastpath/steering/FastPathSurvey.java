@@ -17,6 +17,7 @@ import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.Filters;
 import warren.agent.fastpath.TrackedConnections;
+import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
@@ -40,6 +41,9 @@ final class FastPathSurvey {
     private static final long CNI_DELAY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private static final int NAMES_SHOWN = 3;
+
+    /// The kinds of link that receive their packets from another link.
+    private static final Set<String> STACKED = Set.of("vlan", "macvlan", "ipvlan");
 
     private final FastPath fastPath;
     private final Kernel kernel;
@@ -149,11 +153,15 @@ final class FastPathSurvey {
     private Map<NodeId, Destination.Lan> lans(NetworkMap map, Snapshot snapshot, Filters filters)
             throws IOException {
         Link device = snapshot.link(VxlanDevice.NAME);
+        if (device == null) {
+            return Map.of();
+        }
+        HostNetwork underlay = new HostNetwork(snapshot);
         MacAddress own = VxlanDevice.mac(NodeAddress.of(map.cluster().id(), map.own().id()));
         Map<NodeId, Destination.Lan> lans = new HashMap<>();
         for (Member peer : map.peers()) {
             IpAddress remote = map.vxlanSender(peer.record());
-            if (remote == null || device == null) {
+            if (remote == null) {
                 continue;
             }
             Route route = kernel.routeTo(remote);
@@ -170,6 +178,8 @@ final class FastPathSurvey {
                     || link.address() == null
                     || link.master() != 0) {
                 exclude(name, "VXLAN needs a route on an Ethernet link that is not in a VRF");
+            } else if (underlay.hasMultipathRoute(remote)) {
+                exclude(name, "its route has several next hops");
             } else if (filters.hasForeignIngress(route.link())) {
                 exclude(name, "another program has an ingress filter on the LAN's link");
             } else {
@@ -177,7 +187,7 @@ final class FastPathSurvey {
                 var lan =
                         new Destination.Lan(
                                 link.index(),
-                                "bridge".equals(link.kind()),
+                                isOnBridge(link, snapshot),
                                 Objects.requireNonNullElse(route.gateway(), remote),
                                 route.source(),
                                 remote,
@@ -187,5 +197,11 @@ final class FastPathSurvey {
             }
         }
         return lans;
+    }
+
+    private static boolean isOnBridge(Link link, Snapshot snapshot) {
+        boolean stacked = STACKED.contains(String.valueOf(link.kind())) && link.peerNamespace() < 0;
+        Link lower = stacked ? snapshot.link(link.peer()) : null;
+        return lower == null ? "bridge".equals(link.kind()) : isOnBridge(lower, snapshot);
     }
 }
