@@ -58,7 +58,9 @@ bench() {
     maven package -DskipTests || exit 1
     shift
     if ((${#guest[@]} != 0)); then
-        guest+=("$(mktemp -d "$root/target/guest.XXXX")" env "WARREN_JAVA_OPTS=$(node_jvm_flags)")
+        guest+=("$(mktemp -d "$root/target/guest.XXXX")")
+        # These flags turn off C2, without which the userspace tunnel carries a fraction of its traffic.
+        [[ $what == containers ]] || guest+=(env "WARREN_JAVA_OPTS=$(node_jvm_flags)")
     fi
     exec "${guest[@]}" "$root/bench/$what" "$@"
 }

@@ -2,6 +2,7 @@
 package warren.bench.containers;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -17,7 +18,7 @@ public final class ContainerBenchmark {
     private static final String USAGE =
             """
             usage: ./dev bench containers [--kernel | --docker | --local | --relay | --websocket | --many | --device | --rules]
-                                          [--link KIND] [--profile] [--turns N] [--rounds N] [--seconds N]
+                                          [--link KIND] [--profile] [--turns N] [--millis N] [--rounds N] [--seconds N]
 
             By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
             --kernel   both tunnels, compared with kernel WireGuard set up by hand; needs --guest if this kernel lacks it
@@ -31,7 +32,8 @@ public final class ContainerBenchmark {
             --link     how the hosts are connected, by default and with --kernel, --many or --rules:
                        veth (default), no-offloads (no transmit offloads, and GRO), gateway or bridge
             --profile  instead of measuring speed, show where the CPU time goes; needs perf
-            --turns    how often to measure the speed of each setup, for 40 ms (default 100)
+            --turns    how often to measure the speed of each setup (default 100)
+            --millis   the length of a turn (default 40); in a guest, a stream needs 500 to leave slow start behind
             --rounds   how often to measure its CPU time or profile (default 3)
             --seconds  the length of the TCP stream of a round (default 1)
             """;
@@ -43,6 +45,7 @@ public final class ContainerBenchmark {
 
     public static void main(String[] words) {
         int turns = 100;
+        int millis = 40;
         int rounds = 3;
         int seconds = 1;
         String what = "";
@@ -66,6 +69,7 @@ public final class ContainerBenchmark {
                 case "--link" -> wiring = wiring(words, ++i);
                 case "--profile" -> profile = true;
                 case "--turns" -> turns = number(words, ++i);
+                case "--millis" -> millis = number(words, ++i);
                 case "--rounds" -> rounds = number(words, ++i);
                 case "--seconds" -> seconds = number(words, ++i);
                 case "--help", "-h" -> {
@@ -81,7 +85,8 @@ public final class ContainerBenchmark {
         System.out.println(Origin.here(Path.of(System.getProperty("warren.checkout"))).text());
         System.out.println("links: " + wiring);
 
-        compare(contenders(what, wiring), what, profile, turns, rounds, seconds);
+        var effort = new Rounds.Effort(turns, Duration.ofMillis(millis), rounds, seconds);
+        compare(contenders(what, wiring), what, profile, effort);
     }
 
     private static int number(String[] words, int at) {
@@ -110,18 +115,16 @@ public final class ContainerBenchmark {
             List<Supplier<TwoHosts>> contenders,
             String what,
             boolean profile,
-            int turns,
-            int rounds,
-            int seconds) {
+            Rounds.Effort effort) {
         List<TwoHosts> all = new ArrayList<>();
         try {
             contenders.forEach(contender -> all.add(contender.get()));
-            Rounds.warmUp(all, seconds);
+            Rounds.warmUp(all, effort.seconds());
             if (profile) {
-                System.out.println(Profile.measure(all, rounds, seconds));
+                System.out.println(Profile.measure(all, effort.rounds(), effort.seconds()));
                 return;
             }
-            Rounds.print(Rounds.measure(all, turns, rounds, seconds));
+            Rounds.print(Rounds.measure(all, effort));
             if (what.isEmpty()) {
                 Origin.pause(TRIM_SECONDS);
                 all.subList(2, all.size()).forEach(ContainerBenchmark::printMemory);

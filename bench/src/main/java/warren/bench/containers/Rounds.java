@@ -18,7 +18,11 @@ record Rounds(TwoHosts hosts, List<Turn> turns, List<TwoHosts.Stream> streams) {
     /// Long enough for a userspace tunnel to compile its packet path.
     private static final int WARM_UP_SECONDS = 5;
 
-    private static final Duration TURN = Duration.ofMillis(40);
+    /// How much to measure.
+    ///
+    /// @param turn the length of each measurement of speed
+    /// @param seconds the length of the stream of a round
+    record Effort(int turns, Duration turn, int rounds, int seconds) {}
 
     record Turn(double gigabits, RequestResponse requests) {}
 
@@ -33,16 +37,20 @@ record Rounds(TwoHosts hosts, List<Turn> turns, List<TwoHosts.Stream> streams) {
     }
 
     /// Measures all hosts in each turn and each round, in an order that rotates.
-    static List<Rounds> measure(List<TwoHosts> all, int turns, int rounds, int seconds) {
+    static List<Rounds> measure(List<TwoHosts> all, Effort effort) {
         List<Rounds> figures =
                 all.stream()
                         .map(it -> new Rounds(it, new ArrayList<>(), new ArrayList<>()))
                         .toList();
         rotate(
                 figures,
-                turns,
-                it -> it.turns.add(new Turn(it.hosts.gigabits(TURN), it.hosts.requests(TURN))));
-        rotate(figures, rounds, it -> it.streams.add(it.hosts.stream(seconds)));
+                effort.turns,
+                it ->
+                        it.turns.add(
+                                new Turn(
+                                        it.hosts.gigabits(effort.turn),
+                                        it.hosts.requests(effort.turn))));
+        rotate(figures, effort.rounds, it -> it.streams.add(it.hosts.stream(effort.seconds)));
         return figures;
     }
 
