@@ -571,8 +571,9 @@ INLINE bool arrived_on(const skb_t *skb, __u32 lan) {
 
 // Whether the packet came from the node that owns its inner source address, on the link that leads there.
 INLINE bool is_from(const struct destination *peer, const skb_t *skb, const struct encapsulation *outer) {
-    return peer->lan && arrived_on(skb, peer->lan) && outer->ip.saddr == peer->remote && outer->ip.daddr == peer->local &&
-           same_mac(&outer->ethernet.to, &peer->from_mac) && same_mac(&outer->ethernet.from, &peer->to_mac);
+    return peer->lan && arrived_on(skb, peer->lan) && outer->ip.saddr == peer->remote &&
+           outer->ip.daddr == peer->local && same_mac(&outer->ethernet.to, &peer->from_mac) &&
+           same_mac(&outer->ethernet.from, &peer->to_mac);
 }
 
 INLINE int decapsulate(skb_t *skb, struct packet *packet) {
