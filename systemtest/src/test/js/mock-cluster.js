@@ -74,11 +74,15 @@ async function followsTheColourScheme(page) {
 }
 
 async function pausesWhileHiddenAndReportsALostServer(page) {
+  // The tab is hidden while a request is in flight. The response must not cause another request.
+  const inFlight = await new Promise((resolve) => page.route(/\/api\/containers/, resolve, { times: 1 }));
   await page.evaluate(() => {
     Object.defineProperty(document, 'hidden', { value: true, writable: true });
     window.calls = 0;
     window.fetch = () => Promise.reject(new Error(`call ${++window.calls}`));
   });
+  await inFlight.fulfill({ json: [] });
+  await page.getByText('0 containers').waitFor();
   await page.clock.fastForward(10_000);
   assert.equal(await page.evaluate(() => window.calls), 0);
   await page.evaluate(() => {

@@ -73,11 +73,11 @@ watch(async () => {
   if (cluster.local && status.node) cluster.local = status.node;
 });
 watch(async () => {
-  const containers = await get('containers');
   // The problems above explain a failure, and an agent from before an upgrade has no devices.
-  cluster.devices = await get('devices').catch(() => []);
-  const devices = new Set(cluster.devices.map((it) => it.address));
-  cluster.containers = containers.filter((it) => !devices.has(it.address));
+  const [containers, devices] = await Promise.all([get('containers'), get('devices').catch(() => [])]);
+  const deviceAddresses = new Set(devices.map((it) => it.address));
+  cluster.devices = devices;
+  cluster.containers = containers.filter((it) => !deviceAddresses.has(it.address));
 });
 const refreshMatrix = watch(async () => {
   const rows = matrixQuery.length ? await get('matrix', matrixQuery) : [];
