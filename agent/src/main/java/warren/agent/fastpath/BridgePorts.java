@@ -3,9 +3,9 @@ package warren.agent.fastpath;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,9 +23,6 @@ import warren.net.IpAddress;
 /// conntrack first. The bridge's own program handles the packets of all other ports. Confined to
 /// the reconcile loop.
 public final class BridgePorts {
-    /// As `bridge_ports` in the program.
-    private static final int CAPACITY = 16;
-
     private record Bridge(int link, MacAddress mac) {
         /// As `struct bridge` in the program: the address is followed by two bytes of padding.
         byte[] encode() {
@@ -73,6 +70,7 @@ public final class BridgePorts {
                         .map(lan -> new NextHop(lan.link(), lan.nextHop()))
                         .collect(Collectors.toSet());
         Map<Integer, Bridge> found = new HashMap<>();
+        Set<Integer> examined = new HashSet<>();
         for (Neighbour each : nextHops.isEmpty() ? List.<Neighbour>of() : links.neighbours()) {
             MacAddress mac = each.linkAddress();
             if (mac == null || !nextHops.contains(new NextHop(each.link(), each.address()))) {
@@ -85,9 +83,10 @@ public final class BridgePorts {
             Link port = snapshot.link(links.bridgePort(each.link(), mac));
             if (port != null
                     && port.master() == bridge.index()
+                    && examined.add(port.index())
                     && !leadsToGuest(port, snapshot)
                     && !filters.hasForeignIngress(port.index())
-                    && found.size() < CAPACITY) {
+                    && found.size() < map.capacity()) {
                 found.put(port.index(), new Bridge(bridge.index(), bridge.address()));
             }
         }
@@ -103,6 +102,6 @@ public final class BridgePorts {
     }
 
     private static byte[] key(int link) {
-        return ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN).putInt(link).array();
+        return FastPath.littleEndian(4).putInt(link).array();
     }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.linux.route.Family;
 import warren.linux.route.MacAddress;
 import warren.net.IpAddress;
 
@@ -73,7 +74,7 @@ public sealed interface Destination {
                             .put(lan.remote.toBytes());
                     putMacs(out, lan.remoteMac, lan.localMac);
                     out.order(ByteOrder.LITTLE_ENDIAN)
-                            .putInt(lan.nextHop.isV4() ? 2 : 10) // AF_INET or AF_INET6
+                            .putInt(Family.of(lan.nextHop).number())
                             .put(lan.nextHop.toBytes())
                             .put(65, (byte) (lan.bridged ? 1 : 0));
                 }

@@ -214,7 +214,7 @@ public final class FastPath implements AutoCloseable {
         object.close();
     }
 
-    private static ByteBuffer littleEndian(int size) {
+    static ByteBuffer littleEndian(int size) {
         return ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
     }
 

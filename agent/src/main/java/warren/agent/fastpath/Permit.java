@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.fastpath;
 
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +30,12 @@ public record Permit(int server, int client, int service, int length) {
         return permits;
     }
 
+    public Permit withClient(int other) {
+        return new Permit(server, other, service, length);
+    }
+
     byte[] encode() {
-        return ByteBuffer.allocate(16)
-                .order(ByteOrder.LITTLE_ENDIAN)
+        return FastPath.littleEndian(16)
                 .putInt(2 * Integer.SIZE + length)
                 .order(ByteOrder.BIG_ENDIAN)
                 .putInt(server)

@@ -11,9 +11,6 @@ import warren.linux.bpf.BpfMap;
 /// takes the normal path, so every subset of the wanted entries is safe. Confined to the reconcile
 /// loop.
 public final class PermitTable {
-    /// As `permits` in the program.
-    public static final int CAPACITY = 1 << 16;
-
     private static final byte[] UNUSED_VALUE = {0};
 
     private final BpfMap map;
@@ -21,6 +18,10 @@ public final class PermitTable {
 
     PermitTable(BpfMap map) {
         this.map = map;
+    }
+
+    public int capacity() {
+        return map.capacity();
     }
 
     /// Deletes the entries that are not wanted, and returns them.
@@ -33,9 +34,13 @@ public final class PermitTable {
         return unwanted;
     }
 
-    /// @param wanted at most [#CAPACITY] entries
-    public void set(Set<Permit> wanted) throws IOException {
-        var _ = restrict(wanted);
+    /// Adds the entries that are missing.
+    ///
+    /// @param wanted the entries of the last successful [#restrict], at most [#capacity]
+    public void complete(Set<Permit> wanted) throws IOException {
+        if (installed.size() == wanted.size()) {
+            return;
+        }
         for (Permit permit : wanted) {
             if (!installed.contains(permit)) {
                 map.put(permit.encode(), UNUSED_VALUE);

@@ -16,11 +16,13 @@ public record AccessFilters(
     public static final AccessFilters NONE = new AccessFilters(List.of(), List.of(), List.of());
 
     /// A container with a rule.
-    public record Target(String link, IpAddress address, List<Permit> permits) {}
+    public record Target(String link, IpAddress address, List<Entry> entries) {}
 
+    /// An entry of a rule, such as `web:80`.
+    ///
     /// @param sources null for any
     /// @param protocols `tcp`, `udp` or both; empty for all traffic, whatever the ports
-    public record Permit(
+    public record Entry(
             @Nullable List<IpAddress> sources,
             List<String> protocols,
             int firstPort,

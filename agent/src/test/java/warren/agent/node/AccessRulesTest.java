@@ -203,7 +203,7 @@ class AccessRulesTest {
                         .access()
                         .targets()
                         .getFirst()
-                        .permits()
+                        .entries()
                         .getLast()
                         .sources());
     }

@@ -105,7 +105,7 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
                         .filter(it -> it.link().equals(target.link()))
                         .allMatch(
                                 it ->
-                                        it.permits().stream()
+                                        it.entries().stream()
                                                 .anyMatch(
                                                         permit ->
                                                                 permit.sources() == null

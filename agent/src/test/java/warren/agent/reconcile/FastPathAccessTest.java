@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +123,39 @@ class FastPathAccessTest {
         node.loadRule(SERVER, permit(":80"));
 
         assertFalse(flow.send(node, flow.opener));
+    }
+
+    @Test
+    void aPermitThatEndsWhileTheFastPathIsOffDoesNotReturnWithIt() throws IOException {
+        node.protect(SERVER, permit(":80", CLIENT));
+        node.sh(
+                "nft 'table inet own { chain c { type filter hook forward priority 0; counter; }; }'");
+        node.pass();
+        node.admit(SERVER, permit(":80", NEIGHBOUR));
+        node.sh("nft delete table inet own");
+        node.pass();
+
+        Flow revoked = flow(CLIENT, SERVER, 80, TCP);
+        assertFalse(revoked.send(node, revoked.opener));
+        Flow admitted = flow(NEIGHBOUR, SERVER, 80, TCP);
+        assertTrue(admitted.open(node));
+        assertWorks(admitted, true);
+    }
+
+    @Test
+    void aRuleThatOutgrowsTheTableIsReportedByAFullPass() throws IOException {
+        node.protect(SERVER, permit(":80", CLIENT));
+        String[] clients =
+                IntStream.range(0, 1200)
+                        .mapToObj(i -> "10.100." + (20 + i / 200) + "." + i % 200)
+                        .toArray(String[]::new);
+        node.admit(SERVER, permit(":1-65534", clients)); // 60 permits each
+        assertTrue(node.fastPath.isOutdated());
+
+        node.pass();
+
+        assertFalse(node.fastPath.isOutdated());
+        assertTrue(node.fastPath.status().summary().contains("admit too many clients"));
     }
 
     @Test

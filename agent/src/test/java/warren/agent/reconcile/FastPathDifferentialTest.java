@@ -36,7 +36,8 @@ class FastPathDifferentialTest {
         GATEWAY,
         IPV6_GATEWAY,
         BRIDGE,
-        BRIDGE_PORT;
+        BRIDGE_PORT,
+        MACVLAN_ON_BRIDGE;
 
         void applyTo(WiredNode node) throws IOException {
             switch (this) {
@@ -44,6 +45,7 @@ class FastPathDifferentialTest {
                 case GATEWAY -> node.routeLan("192.0.2.9");
                 case IPV6_GATEWAY -> node.routeLan("fe80::9");
                 case BRIDGE, BRIDGE_PORT -> node.bridgeLan(this == BRIDGE_PORT);
+                case MACVLAN_ON_BRIDGE -> node.stackLanOnBridge();
             }
         }
     }

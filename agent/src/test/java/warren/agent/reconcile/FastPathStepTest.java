@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.FastPathMode;
 import warren.agent.kernel.ByteCounts;
+import warren.agent.reconcile.FastPathDifferentialTest.Lan;
 
 /// When the fast path runs, and what it leaves in a real kernel.
 @Tag("root")
@@ -224,16 +225,52 @@ class FastPathStepTest {
 
     @ParameterizedTest
     @EnumSource
-    void vxlanUsesItInBothDirections(FastPathDifferentialTest.Lan lan) throws IOException {
+    void vxlanUsesItInBothDirections(Lan lan) throws IOException {
         node = new WiredNode(FastPathMode.AUTO, directory);
         lan.applyTo(node);
 
         assertFast(true);
         assertEquals(List.of(LOCAL), outputOf(packets.vxlan(REMOTE, LOCAL)));
         assertEquals(new ByteCounts(100, 100), node.fastPath.vxlanBytes());
-        assertEquals(
-                lan != FastPathDifferentialTest.Lan.BRIDGE,
-                node.sh("tc filter show dev eth0 ingress").contains("wr_lan"));
+        boolean afterBridge = lan == Lan.BRIDGE || lan == Lan.MACVLAN_ON_BRIDGE;
+        assertEquals(!afterBridge, node.sh("tc filter show dev eth0 ingress").contains("wr_lan"));
+        assertEquals(afterBridge, deliversThroughVethDriver());
+    }
+
+    /// The driver removes the conntrack entry that `br_netfilter` has attached. It also counts the
+    /// packets, together with the host's few multicast packets.
+    private boolean deliversThroughVethDriver() throws IOException {
+        String link = WiredNode.container(LOCAL).hostInterface();
+        for (int i = 0; i < 100; i++) {
+            node.inject(packets.vxlan(REMOTE, LOCAL));
+        }
+        return Long.parseLong(node.sh("awk '/" + link + ":/ { print $11 }' /proc/net/dev").strip())
+                > 50;
+    }
+
+    @Test
+    void aPortWithAnotherIngressFilterLeavesItsPacketsToTheBridge() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.bridgeLan(true);
+        node.sh("tc filter add dev eth0 ingress bpf bytecode '1,6 0 0 0'");
+        node.pass();
+
+        assertOnlyTheBridgeHasAProgram();
+    }
+
+    /// The sender's socket buffer has room for about 40 of these packets. The qdisc holds them, as
+    /// kernel WireGuard does until it has encrypted them.
+    @Test
+    void largeTcpPacketsInTheTunnelDoNotCountAgainstTheirSocket() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.sh("tc qdisc add dev wg0 root tbf rate 1kbit burst 10kb limit 10mb");
+        for (int i = 0; i < 300; i++) {
+            node.inject(packets.batch(LOCAL, "10.100.9.2", true));
+        }
+
+        String queued = node.sh("tc -s qdisc show dev wg0 root | grep -oP '[0-9]+(?=p )'");
+        assertTrue(Integer.parseInt(queued.strip()) > 200, queued);
+        assertTrue(node.forwarded() < 100, "only oversized packets take the normal path");
     }
 
     /// Replies could arrive on the other link, where conntrack would call them invalid.
@@ -254,6 +291,10 @@ class FastPathStepTest {
         node.sh("ip link add uplink master br0 type veth");
         node.pass();
 
+        assertOnlyTheBridgeHasAProgram();
+    }
+
+    private void assertOnlyTheBridgeHasAProgram() throws IOException {
         assertFalse(node.sh("tc filter show dev eth0 ingress").contains("wr_lan"));
         assertEquals(List.of(LOCAL), outputOf(packets.vxlan(REMOTE, LOCAL)));
         assertEquals(new ByteCounts(100, 0), node.fastPath.vxlanBytes());

@@ -61,7 +61,7 @@ final class RandomPackets {
             case 1 -> vxlan(usually(any(REMOTE.subList(0, 4)), any(ALL)), usually(local, any(ALL)));
             default ->
                     random.nextInt(10) == 0
-                            ? batch(local, any(ALL))
+                            ? batch(local, any(ALL), random.nextBoolean())
                             : fromContainer(local, any(ALL));
         };
     }
@@ -82,19 +82,11 @@ final class RandomPackets {
 
     /// A packet for segmentation offload, with segments of about some MTU. It is longer than a
     /// page, so the kernel keeps most of it outside the linear part of its buffer.
-    private Packet batch(String source, String destination) {
+    Packet batch(String source, String destination, boolean tcp) {
         boolean ipv4 = random.nextBoolean();
-        boolean tcp = random.nextBoolean();
         int protocol = tcp ? TCP : UDP;
         byte[] payload = transport(protocol, 5000);
-        byte[] ip =
-                ipv4
-                        ? ipv4(
-                                IpAddress.parse(source),
-                                IpAddress.parse(destination),
-                                protocol,
-                                payload)
-                        : ipv6(source, destination, protocol, payload);
+        byte[] ip = ip(source, destination, ipv4, protocol, payload);
         int header = ipv4 ? 20 : 40;
         int mtu = any(List.of(1250, 1280, 1420)) + random.nextInt(3) - 1;
         ByteBuffer offload =
@@ -113,14 +105,7 @@ final class RandomPackets {
     /// @param transport the TCP, UDP or ICMP message
     Packet between(
             String source, String destination, boolean ipv4, int protocol, byte[] transport) {
-        byte[] ip =
-                ipv4
-                        ? ipv4(
-                                IpAddress.parse(source),
-                                IpAddress.parse(destination),
-                                protocol,
-                                transport)
-                        : ipv6(source, destination, protocol, transport);
+        byte[] ip = ip(source, destination, ipv4, protocol, transport);
         if (WiredNode.CONTAINERS.contains(source)) {
             return new Packet(
                     source, ByteBuffer.wrap(frame(WiredNode.HOST_MAC, new MacAddress(0x0a), ip)));
@@ -128,6 +113,13 @@ final class RandomPackets {
         return REMOTE.subList(0, 3).contains(source)
                 ? vxlan(source, ip)
                 : new Packet(WiredNode.TUNNEL, ByteBuffer.wrap(ip));
+    }
+
+    private byte[] ip(
+            String source, String destination, boolean ipv4, int protocol, byte[] transport) {
+        return ipv4
+                ? ipv4(IpAddress.parse(source), IpAddress.parse(destination), protocol, transport)
+                : ipv6(source, destination, protocol, transport);
     }
 
     Packet vxlan(String source, String destination) {
@@ -191,14 +183,7 @@ final class RandomPackets {
                         ? 100
                         : any(List.of(1248, 1280, 1420)) + random.nextInt(3) - 1;
         byte[] payload = transport(protocol, length - (ipv4 ? 20 : 40));
-        byte[] packet =
-                ipv4
-                        ? ipv4(
-                                IpAddress.parse(source),
-                                IpAddress.parse(destination),
-                                protocol,
-                                payload)
-                        : ipv6(source, destination, protocol, payload);
+        byte[] packet = ip(source, destination, ipv4, protocol, payload);
         if (rarely()) {
             packet[random.nextInt(64)] ^= (byte) (1 << random.nextInt(8));
         }

@@ -129,7 +129,7 @@ final class WiredNode implements AutoCloseable {
     private FirewallStep firewall;
     private KernelStep routes;
     private VxlanStep vxlan;
-    private final Map<String, List<AccessFilters.Permit>> rules = new TreeMap<>();
+    private final Map<String, List<AccessFilters.Entry>> rules = new TreeMap<>();
     FastPathStep fastPath;
 
     WiredNode(FastPathMode mode, Path directory) throws IOException {
@@ -389,9 +389,9 @@ final class WiredNode implements AutoCloseable {
     ///
     /// @param ports as after a name, such as `:80/tcp`
     /// @param clients `*` for anyone
-    static AccessFilters.Permit permit(String ports, String... clients) {
+    static AccessFilters.Entry permit(String ports, String... clients) {
         Ports parsed = Ports.parse(ports);
-        return new AccessFilters.Permit(
+        return new AccessFilters.Entry(
                 List.of(clients).contains("*")
                         ? null
                         : Stream.of(clients).map(IpAddress::parse).toList(),
@@ -405,19 +405,19 @@ final class WiredNode implements AutoCloseable {
     }
 
     /// Changes whom a protected container admits, with the steps of a partial pass.
-    void admit(String address, AccessFilters.Permit... permits) throws IOException {
+    void admit(String address, AccessFilters.Entry... permits) throws IOException {
         loadRule(address, permits);
         run(fastPath::admitClients);
     }
 
     /// The same for a pass that ends once the ruleset is loaded.
-    void loadRule(String address, AccessFilters.Permit... permits) throws IOException {
+    void loadRule(String address, AccessFilters.Entry... permits) throws IOException {
         rules.put(address, List.of(permits));
         run(() -> secure(List.of(TRUSTED)));
     }
 
     /// Gives a container an access rule.
-    void protect(String address, AccessFilters.Permit... permits) throws IOException {
+    void protect(String address, AccessFilters.Entry... permits) throws IOException {
         rules.put(address, List.of(permits));
         Container bare = container(address);
         Container next =
@@ -457,6 +457,23 @@ final class WiredNode implements AutoCloseable {
         }
         Eventually.holds(
                 "the bridge has a carrier", () -> !sh("ip link show br0").contains("NO-CARRIER"));
+        pass();
+    }
+
+    /// Moves this node's LAN address to a MACVLAN on top of a bridge. It stands for a VLAN, which
+    /// not every kernel has, and whose frames `br_netfilter` does not filter by default.
+    void stackLanOnBridge() throws IOException {
+        bridgeLan(true);
+        sh(
+                """
+                sysctl -qew net.bridge.bridge-nf-call-iptables=0
+                ip address flush dev br0
+                ip link set br0 address 2:0:0:0:0:78
+                ip link add upper link br0 address %s up type macvlan
+                ip address add %s/24 dev upper
+                ip neighbour add %s lladdr %s dev upper
+                """
+                        .formatted(HOST_MAC, OWN, address(VXLAN), farMac(LAN)));
         pass();
     }
 
@@ -532,7 +549,7 @@ final class WiredNode implements AutoCloseable {
                     SocketCalls.sendto(
                             sockets.get(packet.link()).number(),
                             buffer.asSlice(0, OFFLOAD_BYTES + bytes.length),
-                            0,
+                            SocketCalls.MSG_DONTWAIT,
                             MemorySegment.NULL);
         }
     }

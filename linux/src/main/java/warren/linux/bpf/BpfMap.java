@@ -36,6 +36,11 @@ public final class BpfMap {
         return fd;
     }
 
+    /// How many entries the map can hold.
+    public int capacity() {
+        return definition.maxEntries();
+    }
+
     /// Adds or replaces an entry. Not for per-CPU maps.
     public void put(byte[] key, byte[] value) throws ErrnoException {
         try (BpfCommand command = about(key)) {

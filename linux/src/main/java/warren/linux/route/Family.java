@@ -17,6 +17,11 @@ public enum Family {
         this.bits = bits;
     }
 
+    /// The value of `AF_INET` or `AF_INET6`.
+    public int number() {
+        return number;
+    }
+
     public static Family of(IpAddress address) {
         return address.isV4() ? INET : INET6;
     }

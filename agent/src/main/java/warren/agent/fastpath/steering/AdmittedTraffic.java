@@ -6,53 +6,61 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import warren.agent.fastpath.Permit;
-import warren.agent.fastpath.PermitTable;
 import warren.agent.firewall.AccessFilters;
 import warren.net.IpAddress;
 
 /// The ruleset's access filters as entries for the fast path's [PermitTable].
 ///
 /// @param omitted the containers whose entries do not fit, and whose traffic takes the normal path
-record AdmittedTraffic(Set<Permit> permits, Set<IpAddress> omitted) {
-    static final AdmittedTraffic NONE = new AdmittedTraffic(Set.of(), Set.of());
+record AdmittedTraffic(AccessFilters filters, Set<Permit> permits, Set<IpAddress> omitted) {
+    static final AdmittedTraffic NONE = new AdmittedTraffic(AccessFilters.NONE, Set.of(), Set.of());
 
     private static final int TCP = 6;
     private static final int UDP = 17;
 
-    static AdmittedTraffic of(AccessFilters filters) {
+    /// @param capacity how many permits the table holds
+    static AdmittedTraffic of(AccessFilters filters, int capacity) {
         Set<Permit> permits = new HashSet<>();
         Set<IpAddress> omitted = new HashSet<>();
         for (AccessFilters.Target target : filters.targets()) {
-            List<Permit> own = permits(target);
-            if (permits.size() + own.size() <= PermitTable.CAPACITY) {
-                permits.addAll(own);
-            } else {
+            if (permits.size() + count(target) > capacity) {
                 omitted.add(target.address());
+                continue;
+            }
+            for (AccessFilters.Entry entry : target.entries()) {
+                List<Permit> services = services(target, entry);
+                for (int client : clients(entry)) {
+                    services.forEach(service -> permits.add(service.withClient(client)));
+                }
             }
         }
-        return new AdmittedTraffic(permits, omitted);
+        return new AdmittedTraffic(filters, permits, omitted);
     }
 
-    private static List<Permit> permits(AccessFilters.Target target) {
+    /// Counts a container's permits without creating them, because there may be millions.
+    private static long count(AccessFilters.Target target) {
+        return target.entries().stream()
+                .mapToLong(entry -> (long) clients(entry).length * services(target, entry).size())
+                .sum();
+    }
+
+    /// The permits that the entry would need if it admitted anyone.
+    private static List<Permit> services(AccessFilters.Target target, AccessFilters.Entry entry) {
         int server = (int) target.address().low();
+        if (entry.protocols().isEmpty()) {
+            return List.of(Permit.allTraffic(server, Permit.ANYONE));
+        }
         List<Permit> permits = new ArrayList<>();
-        for (AccessFilters.Permit entry : target.permits()) {
-            for (int client : clients(entry)) {
-                if (entry.protocols().isEmpty()) {
-                    permits.add(Permit.allTraffic(server, client));
-                }
-                for (String name : entry.protocols()) {
-                    int protocol = name.equals("tcp") ? TCP : UDP;
-                    permits.addAll(
-                            Permit.ports(
-                                    server, client, protocol, entry.firstPort(), entry.lastPort()));
-                }
-            }
+        for (String name : entry.protocols()) {
+            int protocol = name.equals("tcp") ? TCP : UDP;
+            permits.addAll(
+                    Permit.ports(
+                            server, Permit.ANYONE, protocol, entry.firstPort(), entry.lastPort()));
         }
         return permits;
     }
 
-    private static int[] clients(AccessFilters.Permit entry) {
+    private static int[] clients(AccessFilters.Entry entry) {
         List<IpAddress> sources = entry.sources();
         return sources == null
                 ? new int[] {Permit.ANYONE}

@@ -14,6 +14,8 @@ import warren.agent.container.Container;
 import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.Filters;
+import warren.agent.fastpath.Permit;
+import warren.agent.fastpath.PermitTable;
 import warren.agent.fastpath.TrackedConnections;
 import warren.agent.feature.Feature;
 import warren.agent.feature.Registry;
@@ -59,7 +61,9 @@ public final class FastPathStep implements Feature {
         OFF
     }
 
-    private record Active(Loaded programs, FastPathPlan plan) implements State {}
+    /// @param omitted the [AdmittedTraffic#omitted] containers when the plan was made
+    private record Active(Loaded programs, FastPathPlan plan, Set<IpAddress> omitted)
+            implements State {}
 
     /// The kernel's last refusal, and when to try again.
     private record Failure(String reason, long pauseNanos, long retryNanos) {}
@@ -77,7 +81,11 @@ public final class FastPathStep implements Feature {
     private State state = Inactive.UNCONTROLLED;
     private Limits limits = Limits.NONE;
     private Limits appliedLimits = limits;
+    private AccessFilters access = AccessFilters.NONE;
+
+    /// Includes every permit in the kernel's table. Follows `access` only while the programs run.
     private AdmittedTraffic admitted = AdmittedTraffic.NONE;
+
     private @Nullable Failure failure;
 
     public FastPathStep(Host host, Kernel kernel, ClusterDescriptor cluster, FastPathMode mode) {
@@ -112,22 +120,32 @@ public final class FastPathStep implements Feature {
     ///
     /// @param relinked a container that has a new link; null if there is none
     public void restrict(NetworkMap map, AccessFilters access, @Nullable Container relinked) {
-        admitted = AdmittedTraffic.of(access);
-        limits = limits.withAccess(access.quarantined(), admitted);
-        if (state instanceof Active(Loaded programs, FastPathPlan before)) {
+        this.access = access;
+        limits = limits.withQuarantined(access.quarantined());
+        if (state instanceof Active(Loaded programs, FastPathPlan before, Set<IpAddress> omitted)) {
             FastPathPlan plan = before.without(relinked);
             for (IpAddress address : access.quarantined()) {
                 plan = plan.without(map.container(address));
             }
-            state = new Active(programs, plan);
+            state = new Active(programs, plan, omitted);
             try {
                 programs.fastPath.destinations().restrict(plan.destinations(map));
-                conntrack.permitsRevoked(
-                        map, programs.fastPath.permits().restrict(admitted.permits()));
+                conntrack.permitsRevoked(map, revokePermits(programs.fastPath.permits()));
             } catch (IOException e) {
                 fail(e);
             }
         }
+    }
+
+    /// Deletes the permits that the access rules no longer grant, and returns them.
+    private List<Permit> revokePermits(PermitTable table) throws IOException {
+        if (access.equals(admitted.filters())) {
+            return List.of();
+        }
+        AdmittedTraffic next = AdmittedTraffic.of(access, table.capacity());
+        List<Permit> revoked = table.restrict(next.permits());
+        admitted = next;
+        return revoked;
     }
 
     /// Lets the new clients of the last [#restrict] use the fast path, once the ruleset admits
@@ -135,7 +153,7 @@ public final class FastPathStep implements Feature {
     public void admitClients() {
         if (state instanceof Active active) {
             try {
-                active.programs.fastPath.permits().set(admitted.permits());
+                active.programs.fastPath.permits().complete(admitted.permits());
             } catch (IOException e) {
                 fail(e);
             }
@@ -153,7 +171,8 @@ public final class FastPathStep implements Feature {
 
     /// Whether the limits have changed since the last [#apply], which only a full pass calls.
     public boolean isOutdated() {
-        return !limits.equals(appliedLimits);
+        return !limits.equals(appliedLimits)
+                || (state instanceof Active active && !active.omitted.equals(admitted.omitted()));
     }
 
     /// Whether another pass is needed even if no kernel event triggers it.
@@ -248,17 +267,24 @@ public final class FastPathStep implements Feature {
     private void activate(Loaded with, NetworkMap map, Snapshot snapshot, int tunnel)
             throws IOException {
         boolean inherited = state == Inactive.UNCONTROLLED;
+        var _ = revokePermits(with.fastPath.permits()); // of the time before the programs stopped
         Filters filters = with.fastPath.filters();
         FastPathPlan next =
-                with.survey.run(map, limits, snapshot, filters, tunnel, host.nanoTime());
+                with.survey.run(
+                        map,
+                        it -> limits.exclusion(it, admitted),
+                        snapshot,
+                        filters,
+                        tunnel,
+                        host.nanoTime());
         state = Inactive.UNCONTROLLED; // until the table and the programs are both in place
         Map<IpPrefix, Destination> table = next.destinations(map);
-        with.fastPath.permits().set(admitted.permits());
+        with.fastPath.permits().complete(admitted.permits());
         with.fastPath.destinations().set(table);
         Set<Integer> ports =
                 with.fastPath.bridgePorts().update(next.lans().values(), snapshot, filters);
         with.fastPath.attach(filters, next.hooks(ports));
-        state = new Active(with, next);
+        state = new Active(with, next, admitted.omitted());
         failure = null;
 
         conntrack.tableChanged(map, table, inherited);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.fastpath.steering;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
@@ -65,9 +68,10 @@ final class FastPathSurvey {
         this.connections = connections;
     }
 
+    /// @param limits why a container must take the normal path; null if it need not
     FastPathPlan run(
             NetworkMap map,
-            Limits limits,
+            Function<Container, @Nullable String> limits,
             Snapshot snapshot,
             Filters filters,
             int tunnel,
@@ -102,7 +106,11 @@ final class FastPathSurvey {
     }
 
     private Map<String, FastPathPlan.Port> ports(
-            NetworkMap map, Limits limits, Snapshot snapshot, Filters filters, long nowNanos)
+            NetworkMap map,
+            Function<Container, @Nullable String> limits,
+            Snapshot snapshot,
+            Filters filters,
+            long nowNanos)
             throws IOException {
         Set<IpAddress> held = translated(map);
         Map<String, Link> links = snapshot.linksByName();
@@ -116,7 +124,7 @@ final class FastPathSurvey {
                 continue;
             }
             long seenNanos = waiting.getOrDefault(link.index(), nowNanos);
-            String limit = limits.exclusion(container);
+            String limit = limits.apply(container);
             if (map.local().addresses().hasConflict(container)) {
                 exclude(container.title(), "address conflict");
             } else if (limit != null) {
@@ -156,6 +164,7 @@ final class FastPathSurvey {
         if (device == null) {
             return Map.of();
         }
+        String nodeObstacle = vxlanObstacle(device, filters);
         HostNetwork underlay = new HostNetwork(snapshot);
         MacAddress own = VxlanDevice.mac(NodeAddress.of(map.cluster().id(), map.own().id()));
         Map<NodeId, Destination.Lan> lans = new HashMap<>();
@@ -165,38 +174,52 @@ final class FastPathSurvey {
                 continue;
             }
             Route route = kernel.routeTo(remote);
-            Link link = route == null ? null : snapshot.link(route.link());
-            String name = "node " + peer.record().name();
-            if (!fastPath.supportsVxlan()) {
-                exclude(name, "VXLAN needs Linux 5.13");
-            } else if (filters.isForeign(device.index())) {
-                exclude(name, "another program has a qdisc or tc filter on " + VxlanDevice.NAME);
-            } else if (route == null
-                    || route.type() != Route.Type.UNICAST
-                    || route.source() == null
-                    || link == null
-                    || link.address() == null
-                    || link.master() != 0) {
-                exclude(name, "VXLAN needs a route on an Ethernet link that is not in a VRF");
-            } else if (underlay.hasMultipathRoute(remote)) {
-                exclude(name, "its route has several next hops");
-            } else if (filters.hasForeignIngress(route.link())) {
-                exclude(name, "another program has an ingress filter on the LAN's link");
-            } else {
-                MacAddress theirs = VxlanDevice.mac(peer.address());
-                var lan =
-                        new Destination.Lan(
-                                link.index(),
-                                isOnBridge(link, snapshot),
-                                Objects.requireNonNullElse(route.gateway(), remote),
-                                route.source(),
-                                remote,
-                                own,
-                                theirs);
-                lans.put(peer.id(), lan);
+            String obstacle =
+                    nodeObstacle != null ? nodeObstacle : routeObstacle(route, snapshot, filters);
+            if (obstacle == null && underlay.hasMultipathRoute(remote)) {
+                obstacle = "its route has several next hops";
             }
+            if (obstacle != null) {
+                exclude("node " + peer.record().name(), obstacle);
+                continue;
+            }
+            Link link = requireNonNull(snapshot.link(requireNonNull(route).link()));
+            var lan =
+                    new Destination.Lan(
+                            link.index(),
+                            isOnBridge(link, snapshot),
+                            Objects.requireNonNullElse(route.gateway(), remote),
+                            requireNonNull(route.source()),
+                            remote,
+                            own,
+                            VxlanDevice.mac(peer.address()));
+            lans.put(peer.id(), lan);
         }
         return lans;
+    }
+
+    /// Why no VXLAN traffic can take the fast path; null if it can.
+    private @Nullable String vxlanObstacle(Link device, Filters filters) throws IOException {
+        if (!fastPath.supportsVxlan()) {
+            return "VXLAN needs Linux 5.13";
+        }
+        return filters.isForeign(device.index())
+                ? "another program has a qdisc or tc filter on " + VxlanDevice.NAME
+                : null;
+    }
+
+    /// Why the fast path cannot use the route to a peer; null if it can.
+    private static @Nullable String routeObstacle(
+            @Nullable Route route, Snapshot snapshot, Filters filters) throws IOException {
+        boolean usable =
+                route != null && route.type() == Route.Type.UNICAST && route.source() != null;
+        Link link = route == null ? null : snapshot.link(route.link());
+        if (!usable || link == null || link.address() == null || link.master() != 0) {
+            return "VXLAN needs a route on an Ethernet link that is not in a VRF";
+        }
+        return filters.hasForeignIngress(link.index())
+                ? "another program has an ingress filter on the LAN's link"
+                : null;
     }
 
     private static boolean isOnBridge(Link link, Snapshot snapshot) {

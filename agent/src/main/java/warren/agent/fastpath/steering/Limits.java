@@ -2,7 +2,6 @@
 package warren.agent.fastpath.steering;
 
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.firewall.NftFeature;
@@ -14,32 +13,27 @@ import warren.net.IpAddress;
 /// @param veto why all traffic must take the normal path; see [FastPathVeto#find]
 /// @param supportsRules whether the ruleset can take over the connections of protected containers
 /// @param quarantined this node's addresses that may not send to other nodes
-/// @param omitted see [AdmittedTraffic#omitted]
-record Limits(
-        @Nullable String veto,
-        boolean supportsRules,
-        List<IpAddress> quarantined,
-        Set<IpAddress> omitted) {
-    static final Limits NONE = new Limits(null, true, List.of(), Set.of());
+record Limits(@Nullable String veto, boolean supportsRules, List<IpAddress> quarantined) {
+    static final Limits NONE = new Limits(null, true, List.of());
 
     Limits withFilter(@Nullable String newVeto, PacketFilter filter) {
         boolean labels = !filter.missing().contains(NftFeature.CONNECTION_LABELS);
-        return new Limits(newVeto, labels, quarantined, omitted);
+        return new Limits(newVeto, labels, quarantined);
     }
 
-    Limits withAccess(List<IpAddress> newQuarantined, AdmittedTraffic admitted) {
-        return new Limits(veto, supportsRules, newQuarantined, admitted.omitted());
+    Limits withQuarantined(List<IpAddress> newQuarantined) {
+        return new Limits(veto, supportsRules, newQuarantined);
     }
 
     /// Why a container must take the normal path; null if these limits allow the fast path.
-    @Nullable String exclusion(Container container) {
+    @Nullable String exclusion(Container container, AdmittedTraffic admitted) {
         if (quarantined.contains(container.address())) {
             return "quarantined address";
         }
         if (container.rule() != null && !supportsRules) {
             return "an access rule needs CONFIG_NF_CONNTRACK_LABELS";
         }
-        return omitted.contains(container.address())
+        return admitted.omitted().contains(container.address())
                 ? "this node's access rules admit too many clients and ports"
                 : null;
     }
