@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.control.TrustRequest;
+import warren.lab.Capture;
+import warren.lab.Lan;
+import warren.lab.Machine;
+import warren.lab.WarrenNode;
+
+/// Anti-spoofing, isolation, access rules and encryption between two real nodes on the guest's
+/// kernel, with the fast path on and off, through kernel WireGuard and by VXLAN. The tests count
+/// the pings that arrive, whether or not a reply comes back.
+///
+///     web, guest, isolatedA ── a 10.9.0.1 ─┬─ outsider 10.9.0.9, the default gateway
+///        app, db, isolatedB ── b 10.9.0.2 ─┘
+@Tag("kernel")
+@Tag("long")
+@ParameterizedClass
+@CsvSource({"auto, vxlan", "auto, direct", "off, vxlan", "off, direct"})
+class KernelSecurityTest {
+    private static final int EMPTY_CAPTURE = 24;
+
+    /// Pings once, and waits only briefly for a reply.
+    private static final String PING = "ping -c1 -W0.1 ";
+
+    /// @param addresses IPv4, then IPv6
+    private record Container(WarrenNode node, String name, List<String> addresses) {
+        String sh(String script) {
+            return node.inContainer(name, "sh", "-c", script).out();
+        }
+
+        long pingsReceived() {
+            return Long.parseLong(
+                    sh("nstat -asz IcmpInEchos Icmp6InEchos | awk '{ n += $2 } END { print n }'")
+                            .strip());
+        }
+    }
+
+    @AutoClose private static Lan lan;
+    private static WarrenNode a;
+    private static WarrenNode b;
+    private static Machine outsider;
+    private static Container web;
+    private static Container guest;
+    private static Container isolatedA;
+    private static Container app;
+    private static Container db;
+    private static Container isolatedB;
+
+    @Parameter(0)
+    String fastPath;
+
+    @Parameter(1)
+    String path;
+
+    @BeforeAll
+    static void twoNodes() {
+        lan = new Lan();
+        a = new WarrenNode(lan.machine("a", 1), System.getProperty("warren.launcher"));
+        b = new WarrenNode(lan.machine("b", 2), System.getProperty("warren.launcher"));
+        outsider = lan.gateway("outsider", 9);
+        for (WarrenNode node : List.of(a, b)) {
+            // Forwarding is on and no reverse path filter applies, so only Warren stops a packet.
+            node.machine()
+                    .sh(
+                            """
+                            rm /etc/warren/agent.conf
+                            echo 1 >/proc/sys/net/ipv4/ip_forward
+                            echo 0 | tee /proc/sys/net/ipv4/conf/*/rp_filter
+                            """);
+        }
+        a.init();
+        b.join(a);
+        web = attach(a, "web", "10.100.0.2", null);
+        guest = attach(a, "guest", "10.100.0.3", null);
+        isolatedA = attach(a, "isolated-a", "10.100.200.2", null);
+        app = attach(b, "app", "10.100.0.4", null);
+        db = attach(b, "db", "10.100.0.5", "web, guest:80");
+        isolatedB = attach(b, "isolated-b", "10.100.200.3", null);
+    }
+
+    private static Container attach(WarrenNode node, String name, String ipv4, String rule) {
+        node.container(name, ipv4, rule);
+        String ipv6 =
+                node.machine()
+                        .sh("ip -n " + name + " -6 -o address show scope global")
+                        .replaceFirst("(?s).*inet6 ([^/ ]*).*", "$1");
+        return new Container(node, name, List.of(ipv4, ipv6));
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void select(String fastPath, String path) {
+        for (WarrenNode node : List.of(a, b)) {
+            if (!node.ask(agent -> agent.fastPath()).mode().equals(fastPath)) {
+                node.machine().write("/etc/warren/agent.conf", "fast-path = " + fastPath + "\n");
+                node.stopAgent("TERM");
+                node.startAgent();
+                node.awaitAlivePeers(1);
+            }
+            boolean trusted = !node.ask(agent -> agent.trust()).subnets().isEmpty();
+            if (trusted != path.equals("vxlan")) {
+                node.ask(agent -> agent.trust(new TrustRequest("10.9.0.0/24", trusted)));
+            }
+        }
+        int fast = fastPath.equals("off") ? 0 : 3;
+        for (WarrenNode node : List.of(a, b)) {
+            node.await(
+                    "the path is " + path + ", and the fast path " + fastPath,
+                    agent ->
+                            agent.peers().getFirst().path().equals(path)
+                                    && agent.fastPath().containers() == fast);
+        }
+        db.addresses.forEach(address -> a.awaitPing(web.name, address));
+        isolatedB.addresses.forEach(address -> a.awaitPing(isolatedA.name, address));
+    }
+
+    @Test
+    void aContainerCannotSendFromAnotherAddress() {
+        assertNothingArrives(db, web, () -> guest.sh(forged(web, db)));
+        assertNothingArrives(db, web, () -> app.sh(forged(web, db)));
+        assertNothingArrives(web, app, () -> guest.sh(forged(app, web)));
+        assertNothingArrives(isolatedB, isolatedA, () -> guest.sh(forged(isolatedA, isolatedB)));
+    }
+
+    @Test
+    void anOutsiderReachesNoContainer() {
+        outsider.sh(
+                "ip route replace 10.100.0.4 via 10.9.0.2; ip route replace %s via fd09::2"
+                        .formatted(app.addresses.getLast()));
+        assertNothingArrives(
+                app, web, () -> outsider.run("sh", "-c", pings(app) + forged(web, app)));
+        if (path.equals("vxlan")) {
+            outsider.sh(
+                    """
+                    ip link add forged address %s up type vxlan id %s dstport 4789 srcport 512 1023 remote 10.9.0.2 noudpcsum
+                    ip route replace 10.100.0.4 dev forged
+                    ip neighbour add 10.100.0.4 lladdr %s dev forged
+                    """
+                            .formatted(
+                                    vxlan(a, "link/ether"),
+                                    vxlan(b, "vxlan id"),
+                                    vxlan(b, "link/ether")));
+            try {
+                assertNothingArrives(app, web, () -> outsider.run("sh", "-c", forged(web, app)));
+            } finally {
+                outsider.sh("ip link delete forged");
+            }
+        }
+    }
+
+    @Test
+    void networksAreIsolated() {
+        assertNothingArrives(
+                isolatedB,
+                isolatedA,
+                () -> List.of(web, app).forEach(it -> it.sh(pings(isolatedB))));
+        assertNothingArrives(
+                app, web, () -> List.of(isolatedA, isolatedB).forEach(it -> it.sh(pings(app))));
+    }
+
+    @Test
+    void aRuleAdmitsOnlyItsClientsAndPorts() {
+        assertNothingArrives(db, web, () -> List.of(guest, app).forEach(it -> it.sh(pings(db))));
+        for (String address : db.addresses) {
+            assertEquals(
+                    List.of(true, false, false),
+                    List.of(
+                            isReset(guest, address, 80, 60),
+                            isReset(guest, address, 81, 1),
+                            isReset(app, address, 80, 1)),
+                    address);
+        }
+    }
+
+    @Test
+    void trafficIsReadableOnlyOnATrustedLan() {
+        String words = "in-the-clear";
+        String pattern = HexFormat.of().formatHex(words.getBytes(StandardCharsets.US_ASCII));
+        Capture capture = new Capture(lan, "greater 700 and less 900");
+        for (String address : db.addresses) {
+            a.inContainer(web.name, "ping", "-c1", "-W60", "-s700", "-p", pattern, address)
+                    .orFail();
+        }
+        byte[] packets = capture.stop(it -> it.length > 4 * 700);
+
+        assertEquals(
+                path.equals("vxlan"),
+                new String(packets, StandardCharsets.ISO_8859_1).contains(words));
+    }
+
+    @Test
+    void noOverlayAddressLeavesByAForeignRoute() {
+        Capture capture = new Capture(lan, "ip and net 10.100.0.0/16");
+        a.machine()
+                .sh("ip route add 10.100.0.4 via 10.9.0.9 table 7; ip rule add priority 1 table 7");
+        try {
+            web.sh(PING + "10.100.0.4");
+            a.machine().run("sh", "-c", PING + "10.100.0.4");
+        } finally {
+            a.machine().sh("ip rule delete priority 1 table 7; ip route flush table 7");
+        }
+        a.assertReaches(web.name, "10.100.0.4");
+
+        assertEquals(EMPTY_CAPTURE, capture.stop(_ -> true).length);
+    }
+
+    /// @param client may ping the target, and does so last, which shows that the count works
+    private static void assertNothingArrives(Container target, Container client, Runnable attempt) {
+        long before = target.pingsReceived();
+        attempt.run();
+        target.addresses.forEach(address -> client.node.assertReaches(client.name, address));
+        assertEquals(before + 2, target.pingsReceived(), "pings at " + target.name);
+    }
+
+    private static String pings(Container target) {
+        return PING + target.addresses.getFirst() + "\n" + PING + target.addresses.getLast() + "\n";
+    }
+
+    /// A script that pings the target from the addresses of `source`.
+    private static String forged(Container source, Container target) {
+        String script =
+                "ip address add %1$s dev eth0 nodad; "
+                        + PING
+                        + "-I %1$s %2$s; ip address flush to %1$s\n";
+        return script.formatted(source.addresses.getFirst(), target.addresses.getFirst())
+                + script.formatted(source.addresses.getLast(), target.addresses.getLast());
+    }
+
+    /// No port is open, so a connection that reaches the container is reset.
+    private static boolean isReset(Container client, String address, int port, int seconds) {
+        return client.sh(
+                        "LC_ALL=C timeout %d bash -c '</dev/tcp/%s/%d' 2>&1"
+                                .formatted(seconds, address, port))
+                .contains("refused");
+    }
+
+    /// The value that follows `words` in the description of a node's VXLAN interface.
+    private static String vxlan(WarrenNode node, String words) {
+        return node.machine()
+                .sh("ip -d -o link show wrvx")
+                .replaceFirst("(?s).* " + words + " (\\S+) .*", "$1");
+    }
+}
