@@ -9,7 +9,8 @@ import warren.agent.kernel.VxlanDevice;
 import warren.linux.netfilter.Nftables;
 
 /// Two named counters for one kind of packet, before and after the host's own filters. The
-/// difference is what those filters dropped since the table was loaded.
+/// difference is what those filters dropped since the table was loaded. At a hook without
+/// [HostFilters], both stay zero.
 enum CounterPair {
     TUNNEL_IN,
     TUNNEL_OUT,
@@ -111,13 +112,17 @@ enum CounterPair {
     }
 
     private void addInput(NftScript script, String match) {
-        script.add(Hook.EARLY_INPUT, match + " " + count("offered"));
-        script.add(Hook.LATE_INPUT, match + " " + count("passed"));
+        if (script.host().input()) {
+            script.add(Hook.EARLY_INPUT, match + " " + count("offered"));
+            script.add(Hook.LATE_INPUT, match + " " + count("passed"));
+        }
     }
 
     private void addOutput(NftScript script, String match) {
-        script.add(Hook.EARLY_OUTPUT, match + " " + count("offered"));
-        script.add(Hook.LATE_OUTPUT, match + " " + count("passed"));
+        if (script.host().output()) {
+            script.add(Hook.EARLY_OUTPUT, match + " " + count("offered"));
+            script.add(Hook.LATE_OUTPUT, match + " " + count("passed"));
+        }
     }
 
     long offered(Nftables nftables) throws IOException {

@@ -31,8 +31,7 @@ final class ForwardChains {
 
     /// The chain of [HostFirewall] accepts this traffic ahead of all other iptables rules.
     private static boolean filtersContainers(Nftables nftables, NftChain chain) throws IOException {
-        boolean ours = chain.family().equals("inet") && chain.table().equals(NftRuleset.TABLE);
-        return !ours
+        return !NftRuleset.owns(chain)
                 && !ENGINES.contains(chain.table())
                 && !Iptables.CHAIN.equals(nftables.firstJump(chain))
                 && !nftables.acceptsAll(chain);

@@ -100,17 +100,24 @@ record Iptables(String program) {
 
     static List<Iptables> legacy() throws IOException {
         List<Iptables> all = new ArrayList<>();
-        if (hasFilter(LEGACY)) {
+        if (tableNames(LEGACY).contains("filter")) {
             all.add(new Iptables("iptables-legacy"));
         }
-        if (hasFilter(LEGACY_IPV6)) {
+        if (tableNames(LEGACY_IPV6).contains("filter")) {
             all.add(new Iptables("ip6tables-legacy"));
         }
         return all;
     }
 
-    private static boolean hasFilter(Path names) throws IOException {
-        return Files.exists(names) && Files.readAllLines(names).contains("filter");
+    /// The legacy tables of both families, such as `filter` and `nat`.
+    static List<String> legacyTableNames() throws IOException {
+        List<String> all = new ArrayList<>(tableNames(LEGACY));
+        all.addAll(tableNames(LEGACY_IPV6));
+        return all;
+    }
+
+    private static List<String> tableNames(Path file) throws IOException {
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
     /// The rules that belong in the hook's Warren chain.

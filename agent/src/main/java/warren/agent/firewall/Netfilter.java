@@ -70,7 +70,7 @@ public final class Netfilter implements PacketFilter {
     @Override
     public boolean isOpen() {
         monitor.sampleIfDue(System.nanoTime());
-        return firewall.isInstalledInLegacy();
+        return firewall.isInstalledInLegacy() && !table.missesLegacyFilters();
     }
 
     @Override

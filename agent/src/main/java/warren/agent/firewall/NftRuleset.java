@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
+import warren.linux.netfilter.NftChain;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -140,27 +141,31 @@ public record NftRuleset(
         }
     }
 
-    /// The script for `nft -f`.
+    static boolean owns(NftChain chain) {
+        return chain.family().equals("inet") && chain.table().equals(TABLE);
+    }
+
+    /// The script for `nft -f`, for a host that may have a firewall.
     ///
     /// @param missing the features that the kernel lacks
     public String text(Set<NftFeature> missing) {
-        return text(missing, Map.of());
+        return text(missing, HostFilters.BOTH, Map.of());
     }
 
     /// @param refused see [RefusedPackets]
-    String text(Set<NftFeature> missing, Map<String, Long> refused) {
+    String text(Set<NftFeature> missing, HostFilters host, Map<String, Long> refused) {
         boolean counted = !missing.contains(NftFeature.NAMED_COUNTERS);
         boolean probed = !missing.contains(NftFeature.PORT_REWRITING);
         boolean fib = !missing.contains(NftFeature.FIB);
         boolean forwards = !containers.isEmpty() || !devices.all.isEmpty();
         boolean nat = !missing.contains(NftFeature.MASQUERADE);
         List<VxlanSender> senders = fib ? vxlanSenders : List.of();
-        NftScript script = new NftScript(variables(missing));
+        NftScript script = new NftScript(variables(missing), host);
         AccessChains rules =
                 new AccessChains(script, access, overlay.getLast(), !senders.isEmpty());
         // Each call appends to the chains, so the order matters: counters must see probes under the
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
-        ShortcutRules.addTunnel(script, ports, counted);
+        ShortcutRules.addTunnel(script, tunnel, ports, counted);
         rules.addQuarantine();
         SpoofingRules.add(
                 script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));

@@ -32,6 +32,9 @@ final class NftScript {
         NEW_CONNECTION("nat hook prerouting priority 100"),
         EARLY_INPUT("filter hook input priority -1000"),
         LATE_INPUT("filter hook input priority 1000"),
+        /// Takes the rules of both input chains on a host without input filters. It runs before
+        /// IPVS, at priority 98, can take a container's packet.
+        INPUT("filter hook input priority 90"),
         EARLY_FORWARD("filter hook forward priority -1000"),
         LATE_FORWARD("filter hook forward priority 1000"),
         /// Before conntrack.
@@ -59,12 +62,22 @@ final class NftScript {
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
 
     private final Map<String, String> variables;
+    private final HostFilters host;
     private final StringBuilder declarations = new StringBuilder();
     private final Map<String, StringBuilder> chains = new LinkedHashMap<>();
 
     /// @param variables what replaces each `$name` in rules
     NftScript(Map<String, String> variables) {
+        this(variables, HostFilters.BOTH);
+    }
+
+    NftScript(Map<String, String> variables, HostFilters host) {
         this.variables = variables;
+        this.host = host;
+    }
+
+    HostFilters host() {
+        return host;
     }
 
     /// An interface name as a string literal.
@@ -115,7 +128,9 @@ final class NftScript {
     }
 
     /// Appends rules, one per line, to a base chain.
-    void add(Hook hook, String rules) {
+    void add(Hook wanted, String rules) {
+        boolean merged = !host.input() && (wanted == Hook.EARLY_INPUT || wanted == Hook.LATE_INPUT);
+        Hook hook = merged ? Hook.INPUT : wanted;
         String chain = "wr_" + hook.name().toLowerCase(Locale.ROOT);
         if (!chains.containsKey(chain)) {
             add(chain, "type " + hook.type + "; policy accept;");

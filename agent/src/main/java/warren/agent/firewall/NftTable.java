@@ -57,6 +57,9 @@ final class NftTable implements AutoCloseable {
     /// The rules of the last attempt to load; null if it failed or there was none.
     private @Nullable NftRuleset current;
 
+    /// The filters for which the table was last loaded.
+    private HostFilters host = HostFilters.BOTH;
+
     private volatile Set<NftFeature> missing = Set.of();
     private volatile @Nullable String rejection;
 
@@ -73,7 +76,7 @@ final class NftTable implements AutoCloseable {
     /// @throws IOException with advice; the previous rules may still apply, see [#isIntact]
     @CanIgnoreReturnValue
     boolean set(NftRuleset wanted) throws IOException {
-        boolean changed = !isIntact();
+        boolean changed = !isIntact() || missesLegacyFilters();
         if (!changed && wanted.equals(current)) {
             return false;
         }
@@ -105,7 +108,9 @@ final class NftTable implements AutoCloseable {
         }
         List<String> links =
                 wanted.access().targets().stream().map(AccessFilters.Target::link).toList();
-        apply(wanted, wanted.text(missing, refused(links)), nftables().generation());
+        int before = nftables().generation(); // first, so that no new filter goes unnoticed
+        host = HostFilters.find(nftables());
+        apply(wanted, wanted.text(missing, host, refused(links)), before);
         countingSince = generation;
     }
 
@@ -161,6 +166,11 @@ final class NftTable implements AutoCloseable {
             LOG.log(Level.DEBUG, "cannot query nftables reason={0}", e.getMessage());
             return false;
         }
+    }
+
+    /// Whether legacy iptables has come into use since the table was loaded without its counters.
+    boolean missesLegacyFilters() {
+        return !host.equals(HostFilters.BOTH) && HostFilters.hasLegacyTables();
     }
 
     /// The generation of nftables at which the table was last loaded or verified.

@@ -41,7 +41,7 @@ public interface PacketFilter extends AutoCloseable {
     void open(List<String> rules) throws IOException;
 
     /// Whether the rules of [#open] are still installed in legacy iptables, whose changes can only
-    /// be polled.
+    /// be polled. Also false if a new legacy table requires another [#applyRuleset].
     boolean isOpen();
 
     /// Names the host's own forward chains whose rules apply to traffic between containers. Call it

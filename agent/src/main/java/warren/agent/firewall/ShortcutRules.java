@@ -2,6 +2,7 @@
 package warren.agent.firewall;
 
 import warren.agent.firewall.NftScript.Hook;
+import warren.agent.kernel.NodeNetwork;
 
 /// Lets underlay packets, above all those of WireGuard and VXLAN, leave a chain before the rules
 /// that cannot match them. The kernel interprets every rule for every packet.
@@ -16,25 +17,37 @@ final class ShortcutRules {
 
     private ShortcutRules() {}
 
-    /// Lets the tunnel's packets leave three chains by the first rule. Add these before all other
+    /// Lets the tunnel's packets leave up to three chains by the first rule. Add these before all
+    /// other
     /// rules. The rules below serve the other underlay packets.
     ///
     /// @param counted whether the table has the [CounterPair]s, which these rules then increment
-    static void addTunnel(NftScript script, NftRuleset.Ports ports, boolean counted) {
+    static void addTunnel(
+            NftScript script, String tunnel, NftRuleset.Ports ports, boolean counted) {
         // Later rules would match the packets of a tunnel on the DNS port, or on a closed port.
         if (ports.tunnel() <= CounterPair.LAST_PORT || ports.webSocketOnly()) {
             return;
         }
-        // The names of all of Warren's other interfaces start like those of containers.
-        String fromUnderlay = UNDERLAY + " iifname != $containers iifname != $tunnel";
+        String fromUnderlay = UNDERLAY + " " + notFromOwnLink(tunnel);
         add(script, Hook.PREROUTING, "udp dport $port ip hdrlength 5 " + fromUnderlay);
-        if (counted) {
+        if (counted && script.host().input()) {
             String passed = CounterPair.TUNNEL_IN.count("passed");
             add(script, Hook.LATE_INPUT, "udp dport $port " + ProbeRules.NO_PROBE + " " + passed);
+        }
+        if (counted && script.host().output()) {
             // Only the tunnel sends from this port here. Probes get the port from a later rule.
             String offered = CounterPair.TUNNEL_OUT.count("offered");
             add(script, Hook.EARLY_OUTPUT, "udp sport $port " + offered);
         }
+    }
+
+    /// The names of all of Warren's interfaces but the tunnel start like those of containers. Each
+    /// match copies the name, so one match for `w*` replaces those for `wr*` and `wg0`.
+    private static String notFromOwnLink(String tunnel) {
+        char initial = NodeNetwork.CONTAINER_LINKS.charAt(0);
+        return tunnel.charAt(0) == initial
+                ? "iifname != \"" + initial + "*\""
+                : "iifname != $containers iifname != $tunnel";
     }
 
     /// Add it after the rules for Warren's own interfaces.
@@ -49,6 +62,10 @@ final class ShortcutRules {
     /// Add them after the counters of underlay packets.
     static void addInput(NftScript script) {
         String underlay = "ip daddr != $overlay4 ip daddr != $gateway iifname != $containers";
+        if (!script.host().input()) {
+            add(script, Hook.INPUT, underlay + " " + ProbeRules.NO_PROBE);
+            return;
+        }
         add(script, Hook.EARLY_INPUT, underlay);
         String uncounted =
                 "udp dport > %d %s".formatted(CounterPair.LAST_PORT, ProbeRules.NO_PROBE);

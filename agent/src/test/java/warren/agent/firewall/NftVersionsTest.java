@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,6 +41,9 @@ class NftVersionsTest {
                                     () -> nft.load(Rulesets.with(used).text(Set.of())),
                                     "with " + used);
                         }
+                        nft.load(
+                                Rulesets.FULL.text(
+                                        Set.of(), new HostFilters(false, false), Map.of()));
                         for (Set<NftFeature> missing : Rulesets.subsets(NftFeature.values())) {
                             assertDoesNotThrow(
                                     () -> nft.load(Rulesets.FULL.text(missing)),

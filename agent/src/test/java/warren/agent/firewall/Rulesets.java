@@ -143,6 +143,22 @@ final class Rulesets {
                 FULL.unused());
     }
 
+    static NftRuleset withTunnel(String name) {
+        return new NftRuleset(
+                name,
+                FULL.overlay(),
+                FULL.nodes(),
+                FULL.containers(),
+                FULL.borrowed(),
+                FULL.ports(),
+                FULL.vxlanSenders(),
+                FULL.isolation(),
+                FULL.served(),
+                FULL.devices(),
+                FULL.access(),
+                FULL.unused());
+    }
+
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
         return new NftRuleset(
                 FULL.tunnel(),

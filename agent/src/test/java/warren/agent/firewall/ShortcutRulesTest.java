@@ -19,6 +19,8 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.Eventually;
 import warren.agent.process.Tool;
 import warren.cluster.probe.Probe;
@@ -71,19 +73,26 @@ class ShortcutRulesTest {
     private static final String NO_OUTPUT =
             "table inet quiet { chain out { type filter hook output priority -500; meta l4proto != udp drop; }; }\n";
 
-    @Test
-    void shortcutsChangeNoVerdictAndNoCounter() throws IOException {
-        // Masquerading would hide leaks from the last chain, and the dynamic set lists timers.
-        String text =
-                Rulesets.FULL
-                        .text(Set.of(NftFeature.MASQUERADE, NftFeature.DYNAMIC_SETS))
-                        .replace("udp dport set", "counter udp dport set");
+    /// The name that replaces `tunnel` in the links and routes above.
+    private String tunnel = "wg0";
+
+    @ParameterizedTest
+    @CsvSource({
+        "wg0, true, true, 7",
+        "tunnel, true, false, 6",
+        "tunnel, false, true, 5",
+        "wg0, false, false, 4"
+    })
+    void shortcutsChangeNoVerdictAndNoCounter(String name, boolean input, boolean output, int count)
+            throws IOException {
+        tunnel = name;
+        String text = ruleset(new HostFilters(input, output));
         String shortcut = ShortcutRules.ACCEPT;
         List<String> plain = listAfterTraffic(text.replaceAll(".*" + shortcut + "\n", ""));
         List<String> fast = listAfterTraffic(text.replace(shortcut, "counter " + shortcut));
 
         List<String> shortcuts = fast.stream().filter(line -> line.contains(shortcut)).toList();
-        assertEquals(7, shortcuts.size(), String.join("\n", fast));
+        assertEquals(count, shortcuts.size(), String.join("\n", fast));
         shortcuts.forEach(line -> assertFalse(line.contains("packets 0 "), line));
         assertEquals(
                 String.join("\n", plain),
@@ -109,13 +118,35 @@ class ShortcutRulesTest {
                                     "",
                                     "tunnel",
                                     ""));
-            ShortcutRules.addTunnel(script, ports, true);
+            ShortcutRules.addTunnel(script, "wg0", ports, true);
 
             assertEquals(ports.equals(usual), script.text().contains("accept"), ports.toString());
         }
     }
 
-    private static List<String> listAfterTraffic(String ruleset) throws IOException {
+    @Test
+    void aHostWithoutFiltersRefusesTheSamePackets() throws IOException {
+        assertEquals(
+                refusals(HostFilters.BOTH),
+                refusals(new HostFilters(false, false)),
+                "seed " + SEED);
+    }
+
+    private List<String> refusals(HostFilters host) throws IOException {
+        return listAfterTraffic(ruleset(host)).stream()
+                .filter(it -> it.matches(".* (drop|reject).*"))
+                .sorted()
+                .toList();
+    }
+
+    /// Masquerading would hide leaks from the last chain, and the dynamic set lists timers.
+    private String ruleset(HostFilters host) {
+        return Rulesets.withTunnel(tunnel)
+                .text(Set.of(NftFeature.MASQUERADE, NftFeature.DYNAMIC_SETS), host, Map.of())
+                .replace("udp dport set", "counter udp dport set");
+    }
+
+    private List<String> listAfterTraffic(String ruleset) throws IOException {
         try (var here = NetworkNamespace.createUnnamed()) {
             return here.run(
                     () -> {
@@ -126,7 +157,7 @@ class ShortcutRulesTest {
         }
     }
 
-    private static void send() throws IOException {
+    private void send() throws IOException {
         String settings =
                 "cd /proc/sys/net; echo 1 >ipv4/ip_forward; echo 1 >ipv6/conf/all/forwarding;"
                         + " for each in ipv4/conf/*/rp_filter; do echo 0 >$each; done";
@@ -134,10 +165,10 @@ class ShortcutRulesTest {
         List<Tun> links = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
             for (String name : LINKS) {
-                links.add(Tun.open(name));
+                links.add(Tun.open(name.replace("tunnel", tunnel)));
                 links.getLast().setUp(true);
             }
-            Tool.run("link set lo up\n" + ROUTES, "ip", "-batch", "-");
+            Tool.run("link set lo up\n" + ROUTES.replace("tunnel", tunnel), "ip", "-batch", "-");
             // Even with nodad, a kernel worker adds the local route of an IPv6 address later.
             Eventually.holds(
                     "the IPv6 addresses are local",

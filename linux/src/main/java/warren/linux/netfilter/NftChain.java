@@ -4,6 +4,7 @@ package warren.linux.netfilter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.PayloadReader;
@@ -31,7 +32,9 @@ public record NftChain(String family, String table, String name, @Nullable Strin
     }
 
     /// Returns null for other families and for a malformed message.
-    static @Nullable NftChain decode(PayloadReader in) {
+    ///
+    /// @param types the types of chain that get a `filterHook`
+    static @Nullable NftChain decode(PayloadReader in, Set<String> types) {
         String family = FAMILIES.get(in.field8());
         in.skip(3);
         String table = "";
@@ -49,7 +52,7 @@ public record NftChain(String family, String table, String name, @Nullable Strin
         }
         return family == null || in.malformed() != null
                 ? null
-                : new NftChain(family, table, name, type.equals("filter") ? hook : null);
+                : new NftChain(family, table, name, types.contains(type) ? hook : null);
     }
 
     private static @Nullable String hook(AttributeReader attributes) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
@@ -110,8 +111,20 @@ public final class Nftables implements AutoCloseable {
 
     /// The chains of all tables that see IP packets.
     public List<NftChain> chains() throws IOException {
+        return chains(Set.of("filter"));
+    }
+
+    /// The base chains that see every packet at their hook. Chains of type `route`, such as
+    /// `OUTPUT` in iptables' table `mangle`, can drop packets too, and have a `filterHook` here.
+    public List<NftChain> filterAndRouteChains() throws IOException {
+        return chains(Set.of("filter", "route")).stream()
+                .filter(it -> it.filterHook() != null)
+                .toList();
+    }
+
+    private List<NftChain> chains(Set<String> types) throws IOException {
         return dump(NFT_MSG_GETCHAIN, PayloadWriter.netfilter(NFPROTO_UNSPEC)).stream()
-                .map(message -> NftChain.decode(message.payload()))
+                .map(message -> NftChain.decode(message.payload(), types))
                 .filter(Objects::nonNull)
                 .toList();
     }
