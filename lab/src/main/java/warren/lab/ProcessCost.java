@@ -75,7 +75,8 @@ public final class ProcessCost {
         return (Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME])) / TICKS;
     }
 
-    static long parseNumber(String text, String key) {
+    /// The same as [#number] for the text of such a file.
+    public static long parseNumber(String text, String key) {
         for (String line : text.lines().toList()) {
             if (line.startsWith(key + ":")) {
                 List<String> words =

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.bench.tunnel.Origin;
-import warren.bench.tunnel.Table;
+import warren.lab.Lan;
 import warren.lab.Wiring;
 
 /// `./dev bench containers`: throughput, latency and connection rate between containers on two
@@ -18,7 +18,8 @@ public final class ContainerBenchmark {
     private static final String USAGE =
             """
             usage: ./dev bench containers [--kernel | --docker | --local | --relay | --websocket | --many | --device | --rules]
-                                          [--link KIND] [--profile] [--turns N] [--millis N] [--rounds N] [--seconds N]
+                                          [--link KIND] [--firewall] [--rows N,N] [--profile] [--turns N] [--millis N] [--rounds N] [--seconds N]
+                   ./dev bench containers --memory
 
             By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
             --kernel   both tunnels, compared with kernel WireGuard set up by hand; needs --guest if this kernel lacks it
@@ -29,17 +30,17 @@ public final class ContainerBenchmark {
             --many     VXLAN with 250 containers on each node and 1,000 peers
             --device   a device, compared with a plain WireGuard peer of such a gateway
             --rules    VXLAN to a container with an access rule, alone and among 250
+            --memory   instead of measuring speed, show the memory of a node in each role
+            --rows     sets up only these rows of the result, such as 1,4; the first is the baseline
             --link     how the hosts are connected, by default and with --kernel, --many or --rules:
                        veth (default), no-offloads (no transmit offloads, and GRO), gateway or bridge
+            --firewall gives the hosts of every setup stateful input and output chains
             --profile  instead of measuring speed, show where the CPU time goes; needs perf
             --turns    how often to measure the speed of each setup (default 100)
-            --millis   the length of a turn (default 40); in a guest, a stream needs 500 to leave slow start behind
+            --millis   the length of a turn's TCP stream (default 40); in a guest, it needs 500 to leave slow start behind
             --rounds   how often to measure its CPU time or profile (default 3)
             --seconds  the length of the TCP stream of a round (default 1)
             """;
-
-    /// Longer than the interval at which the JVMs return free native memory.
-    private static final int TRIM_SECONDS = 12;
 
     private ContainerBenchmark() {}
 
@@ -50,7 +51,9 @@ public final class ContainerBenchmark {
         int seconds = 1;
         String what = "";
         Wiring wiring = Wiring.VETH;
+        List<Integer> rows = List.of();
         boolean profile = false;
+        boolean firewall = false;
         for (int i = 0; i < words.length; i++) {
             switch (words[i]) {
                 case "--kernel",
@@ -60,6 +63,7 @@ public final class ContainerBenchmark {
                         "--websocket",
                         "--many",
                         "--device",
+                        "--memory",
                         "--rules" -> {
                     if (!what.isEmpty()) {
                         refuse(words[i] + " cannot be combined with " + what);
@@ -67,6 +71,8 @@ public final class ContainerBenchmark {
                     what = words[i];
                 }
                 case "--link" -> wiring = wiring(words, ++i);
+                case "--rows" -> rows = rows(words, ++i);
+                case "--firewall" -> firewall = true;
                 case "--profile" -> profile = true;
                 case "--turns" -> turns = number(words, ++i);
                 case "--millis" -> millis = number(words, ++i);
@@ -83,10 +89,18 @@ public final class ContainerBenchmark {
             refuse("--link cannot be combined with " + what);
         }
         System.out.println(Origin.here(Path.of(System.getProperty("warren.checkout"))).text());
+        if (what.equals("--memory")) {
+            System.out.println(NodeMemory.measure());
+            return;
+        }
         System.out.println("links: " + wiring);
 
         var effort = new Rounds.Effort(turns, Duration.ofMillis(millis), rounds, seconds);
-        compare(contenders(what, wiring), what, profile, effort);
+        List<Supplier<TwoHosts>> setups = new ArrayList<>(select(contenders(what, wiring), rows));
+        if (firewall) {
+            setups.replaceAll(setup -> () -> setup.get().withFirewall());
+        }
+        compare(setups, what, profile, effort);
     }
 
     private static int number(String[] words, int at) {
@@ -94,6 +108,21 @@ public final class ContainerBenchmark {
             refuse(words[at - 1] + " needs a number from 1 to 999");
         }
         return Integer.parseInt(words[at]);
+    }
+
+    private static List<Integer> rows(String[] words, int at) {
+        if (at == words.length || !words[at].matches("[1-9](,[1-9])*")) {
+            refuse("--rows needs numbers such as 1,4");
+        }
+        return Stream.of(words[at].split(",", -1)).map(Integer::valueOf).toList();
+    }
+
+    /// @param rows counted from 1; empty for all
+    private static <T> List<T> select(List<T> all, List<Integer> rows) {
+        if (rows.stream().anyMatch(row -> row > all.size())) {
+            refuse("this comparison has only " + all.size() + " rows");
+        }
+        return rows.isEmpty() ? all : rows.stream().map(row -> all.get(row - 1)).toList();
     }
 
     private static Wiring wiring(String[] words, int at) {
@@ -125,10 +154,7 @@ public final class ContainerBenchmark {
                 return;
             }
             Rounds.print(Rounds.measure(all, effort));
-            if (what.isEmpty()) {
-                Origin.pause(TRIM_SECONDS);
-                all.subList(2, all.size()).forEach(ContainerBenchmark::printMemory);
-            } else if (what.equals("--docker")) {
+            if (what.equals("--docker")) {
                 System.out.println(WithDocker.starts(all.getFirst(), all.getLast()));
             } else if (what.equals("--websocket")) {
                 System.out.print(WithWebSocket.latencyUnderLoad());
@@ -136,15 +162,6 @@ public final class ContainerBenchmark {
         } finally {
             all.forEach(TwoHosts::close);
         }
-    }
-
-    private static void printMemory(TwoHosts hosts) {
-        List<Double> each = hosts.residentMemory();
-        System.out.printf(
-                "%s: RSS of one node %s MiB (agent + tunnel = %s)%n",
-                hosts.name(),
-                Table.number(each.stream().mapToDouble(Double::doubleValue).sum()),
-                each.stream().map(Table::number).collect(Collectors.joining(" + ")));
     }
 
     private static List<Supplier<TwoHosts>> contenders(String what, Wiring wiring) {
@@ -157,7 +174,7 @@ public final class ContainerBenchmark {
                             () -> ByHand.wireguardWithoutFirewall(wiring),
                             () -> WithWarren.attach(WithWarren.kernel(wiring)),
                             () -> WithWarren.attach(WithWarren.kernelWithoutFastPath(wiring)),
-                            () -> WithWarren.attach(WithWarren.userspace(wiring)));
+                            () -> WithWarren.warmUserspace(wiring));
             case "--docker" ->
                     List.of(
                             WithDocker::overlay,
@@ -169,7 +186,7 @@ public final class ContainerBenchmark {
                             () -> WithWarren.attach(WithWarren.userspace(wiring)),
                             ByHand::twoHops,
                             WithWarren::relayed);
-            case "--websocket" -> List.of(WithWarren::relayed, WithWebSocket::fast);
+            case "--websocket" -> List.of(WithWarren::relayed, () -> WithWebSocket.fast(new Lan()));
             case "--local" ->
                     List.of(
                             WithDocker::bridge,

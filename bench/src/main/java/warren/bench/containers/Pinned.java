@@ -40,8 +40,15 @@ final class Pinned {
                 Files.readString(Path.of("/proc/self/status"))
                         .replaceFirst("(?s).*Cpus_allowed_list:\\s*(\\S+).*", "$1");
         String cpu = allowed.replaceAll(last ? ".*[-,]" : "[-,].*", "");
-        String thread =
-                Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName().toString();
-        Command.run("taskset", "--cpu-list", "--pid", cpu, thread).orFail();
+        Command.run("taskset", "--cpu-list", "--pid", cpu, threadId()).orFail();
+    }
+
+    /// Lets this thread, and the threads that it starts, run until they block.
+    static void useRealTimePriority() throws IOException {
+        Command.run("chrt", "--fifo", "--pid", "1", threadId()).orFail();
+    }
+
+    private static String threadId() throws IOException {
+        return Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName().toString();
     }
 }

@@ -25,6 +25,10 @@ record RequestResponse(double latency, double connections) {
     /// would measure the search for a free port, or fill the conntrack table.
     private static final int CONNECTIONS_MAX = 2000;
 
+    /// With one CPU, the order in which the scheduler runs the two ends and WireGuard's workers
+    /// changes a round trip by up to 10%, unless the ends have real-time priority.
+    private static final boolean ONE_CPU = Runtime.getRuntime().availableProcessors() == 1;
+
     /// @param client the client's network namespace
     /// @param server the server's network namespace, which has `address`
     /// @param time of each of the two measurements
@@ -36,6 +40,9 @@ record RequestResponse(double latency, double connections) {
 
     private static RequestResponse run(Path client, Path server, String address, Duration time)
             throws IOException {
+        if (ONE_CPU) {
+            Pinned.useRealTimePriority();
+        }
         try (NetworkNamespace from = NetworkNamespace.open(client);
                 NetworkNamespace to = NetworkNamespace.open(server);
                 ServerSocketChannel listener = to.run(ServerSocketChannel::open)) {

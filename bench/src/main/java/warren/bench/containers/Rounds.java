@@ -18,9 +18,11 @@ record Rounds(TwoHosts hosts, List<Turn> turns, List<TwoHosts.Stream> streams) {
     /// Long enough for a userspace tunnel to compile its packet path.
     private static final int WARM_UP_SECONDS = 5;
 
+    private static final Duration REQUEST_TIME = Duration.ofMillis(40);
+
     /// How much to measure.
     ///
-    /// @param turn the length of each measurement of speed
+    /// @param turn the length of the TCP stream of each turn
     /// @param seconds the length of the stream of a round
     record Effort(int turns, Duration turn, int rounds, int seconds) {}
 
@@ -49,7 +51,7 @@ record Rounds(TwoHosts hosts, List<Turn> turns, List<TwoHosts.Stream> streams) {
                         it.turns.add(
                                 new Turn(
                                         it.hosts.gigabits(effort.turn),
-                                        it.hosts.requests(effort.turn))));
+                                        it.hosts.requests(REQUEST_TIME))));
         rotate(figures, effort.rounds, it -> it.streams.add(it.hosts.stream(effort.seconds)));
         return figures;
     }

@@ -67,6 +67,26 @@ record TwoHosts(
                                 .contains("refused"));
     }
 
+    /// Gives both hosts a stateful firewall for their own packets.
+    TwoHosts withFirewall() {
+        String firewall =
+                """
+                table inet host {
+                    chain input {
+                        type filter hook input priority 0;
+                        ct state established,related accept
+                        ct state invalid drop
+                    }
+                    chain output {
+                        type filter hook output priority 0;
+                        ct state established,related accept
+                    }
+                }
+                """;
+        List.of(a, b).forEach(machine -> machine.run("nft", firewall).orFail());
+        return this;
+    }
+
     void useCubic() {
         Cable.controlCongestion(a, "ip -n ca", "cubic");
         Cable.controlCongestion(b, "ip -n cb", "cubic");
@@ -119,14 +139,6 @@ record TwoHosts(
 
     RequestResponse requests(Duration time) {
         return RequestResponse.measure(a.file("/run/netns/ca"), b.file("/run/netns/cb"), CB, time);
-    }
-
-    /// The RSS of each of Warren's processes on the first machine, in MiB, the agent's first.
-    List<Double> residentMemory() {
-        return a.sh("ps -C java --sort=pid -o rss= || true")
-                .lines()
-                .map(kib -> Long.parseLong(kib.strip()) / 1024.0)
-                .toList();
     }
 
     @Override

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.bench.containers;
 
+import java.io.IOException;
 import java.util.List;
+import warren.control.ControlClient;
 import warren.control.DeviceRequest;
 import warren.control.InitRequest;
 import warren.control.NewDevice;
+import warren.lab.LabException;
+import warren.lab.Machine;
 import warren.lab.WarrenNode;
 
 /// A laptop, which is `ca` itself, that reaches a container on its gateway. Both ends run Warren's
@@ -17,6 +21,12 @@ final class WithDevice {
         WarrenNode gateway = new WarrenNode(hosts.b(), TwoHosts.LAUNCHER);
         gateway.init();
         gateway.container("cb", TwoHosts.CB);
+        connectLaptop(hosts, hosts.b());
+        return hosts;
+    }
+
+    /// Makes the first of the hosts a device of the node on `gateway`.
+    static void connectLaptop(TwoHosts hosts, Machine gateway) {
         NewDevice added = addDevice(gateway);
         ByHand.startUserspaceTunnel(hosts.a());
         hosts.a().write("/run/wg0.conf", added.configuration());
@@ -26,7 +36,6 @@ final class WithDevice {
                                 + TwoHosts.CB
                                 + " dev wg0");
         makeLaptop(hosts, added.device().address());
-        return hosts;
     }
 
     /// A manually configured tunnel and container on a gateway, outside its overlay network.
@@ -41,7 +50,7 @@ final class WithDevice {
         connect(hosts);
         gateway.ask(agent -> agent.init(new InitRequest("b", "10.200.0.0/16", List.of())));
         gateway.container("idle", null);
-        NewDevice _ = addDevice(gateway);
+        NewDevice _ = addDevice(hosts.b());
         return hosts;
     }
 
@@ -51,10 +60,13 @@ final class WithDevice {
         return hosts;
     }
 
-    private static NewDevice addDevice(WarrenNode gateway) {
-        return gateway.ask(
-                agent ->
-                        agent.addDevice(new DeviceRequest("laptop", null, null, null, true, null)));
+    private static NewDevice addDevice(Machine gateway) {
+        try {
+            return new ControlClient(gateway.file(ControlClient.SOCKET.toString()))
+                    .addDevice(new DeviceRequest("laptop", null, null, null, true, null));
+        } catch (IOException e) {
+            throw new LabException("adding a device: " + e.getMessage(), e);
+        }
     }
 
     private static void connect(TwoHosts hosts) {

@@ -55,6 +55,14 @@ final class WithWarren {
         return nodes(wiring, "Warren, userspace WireGuard", "tunnel = userspace", "direct");
     }
 
+    /// With containers, and with the longer warm-up that the JIT compiler needs in a guest.
+    static TwoHosts warmUserspace(Wiring wiring) {
+        TwoHosts hosts = attach(userspace(wiring));
+        hosts.awaitPath();
+        var _ = hosts.stream(20);
+        return hosts;
+    }
+
     static TwoHosts kernel(Wiring wiring) {
         return nodes(wiring, "Warren, kernel WireGuard", "tunnel = kernel", "direct");
     }

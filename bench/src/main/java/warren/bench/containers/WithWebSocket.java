@@ -19,8 +19,8 @@ final class WithWebSocket {
 
     private WithWebSocket() {}
 
-    static TwoHosts fast() {
-        Lan internet = new Lan();
+    /// @param internet an empty LAN for the entry point, which the result closes
+    static TwoHosts fast(Lan internet) {
         TwoHosts hosts = connect("Warren, WebSocket", internet, Office.on(internet, 1));
         var _ = hosts.stream(SECONDS); // compiling TLS takes longer than the common warm-up
         return hosts;
