@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.charset.StandardCharsets;
@@ -9,10 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.TrustRequest;
 import warren.lab.Capture;
@@ -28,8 +26,6 @@ import warren.lab.WarrenNode;
 ///        app, db, isolatedB ── b 10.9.0.2 ─┘
 @Tag("kernel")
 @Tag("long")
-@ParameterizedClass
-@CsvSource({"auto, vxlan", "auto, direct", "off, vxlan", "off, direct"})
 class KernelSecurityTest {
     private static final int EMPTY_CAPTURE = 24;
 
@@ -40,6 +36,10 @@ class KernelSecurityTest {
     private record Container(WarrenNode node, String name, List<String> addresses) {
         String sh(String script) {
             return node.inContainer(name, "sh", "-c", script).out();
+        }
+
+        void send(String pings) {
+            assertSent(pings, sh(pings));
         }
 
         long pingsReceived() {
@@ -59,12 +59,6 @@ class KernelSecurityTest {
     private static Container app;
     private static Container db;
     private static Container isolatedB;
-
-    @Parameter(0)
-    String fastPath;
-
-    @Parameter(1)
-    String path;
 
     @BeforeAll
     static void twoNodes() {
@@ -101,8 +95,20 @@ class KernelSecurityTest {
         return new Container(node, name, List.of(ipv4, ipv6));
     }
 
-    @BeforeParameterizedClassInvocation
-    static void select(String fastPath, String path) {
+    @ParameterizedTest
+    @CsvSource({"auto, vxlan", "auto, direct", "off, vxlan", "off, direct"})
+    void allGuaranteesHold(String fastPath, String path) {
+        select(fastPath, path);
+        assertAll(
+                KernelSecurityTest::aContainerCannotSendFromAnotherAddress,
+                () -> anOutsiderReachesNoContainer(path),
+                KernelSecurityTest::networksAreIsolated,
+                KernelSecurityTest::aRuleAdmitsOnlyItsClientsAndPorts,
+                () -> trafficIsReadableOnlyOnATrustedLan(path),
+                KernelSecurityTest::noOverlayAddressLeavesByAForeignRoute);
+    }
+
+    private static void select(String fastPath, String path) {
         for (WarrenNode node : List.of(a, b)) {
             if (!node.ask(agent -> agent.fastPath()).mode().equals(fastPath)) {
                 node.machine().write("/etc/warren/agent.conf", "fast-path = " + fastPath + "\n");
@@ -127,21 +133,18 @@ class KernelSecurityTest {
         isolatedB.addresses.forEach(address -> a.awaitPing(isolatedA.name, address));
     }
 
-    @Test
-    void aContainerCannotSendFromAnotherAddress() {
-        assertNothingArrives(db, web, () -> guest.sh(forged(web, db)));
-        assertNothingArrives(db, web, () -> app.sh(forged(web, db)));
-        assertNothingArrives(web, app, () -> guest.sh(forged(app, web)));
-        assertNothingArrives(isolatedB, isolatedA, () -> guest.sh(forged(isolatedA, isolatedB)));
+    private static void aContainerCannotSendFromAnotherAddress() {
+        assertNothingArrives(db, web, () -> guest.send(forged(web, db)));
+        assertNothingArrives(db, web, () -> app.send(forged(web, db)));
+        assertNothingArrives(web, app, () -> guest.send(forged(app, web)));
+        assertNothingArrives(isolatedB, isolatedA, () -> guest.send(forged(isolatedA, isolatedB)));
     }
 
-    @Test
-    void anOutsiderReachesNoContainer() {
+    private static void anOutsiderReachesNoContainer(String path) {
         outsider.sh(
                 "ip route replace 10.100.0.4 via 10.9.0.2; ip route replace %s via fd09::2"
                         .formatted(app.addresses.getLast()));
-        assertNothingArrives(
-                app, web, () -> outsider.run("sh", "-c", pings(app) + forged(web, app)));
+        assertNothingArrives(app, web, () -> sendAsOutsider(pings(app) + forged(web, app)));
         if (path.equals("vxlan")) {
             outsider.sh(
                     """
@@ -154,26 +157,24 @@ class KernelSecurityTest {
                                     vxlan(b, "vxlan id"),
                                     vxlan(b, "link/ether")));
             try {
-                assertNothingArrives(app, web, () -> outsider.run("sh", "-c", forged(web, app)));
+                assertNothingArrives(app, web, () -> sendAsOutsider(forged(web, app)));
             } finally {
                 outsider.sh("ip link delete forged");
             }
         }
     }
 
-    @Test
-    void networksAreIsolated() {
+    private static void networksAreIsolated() {
         assertNothingArrives(
                 isolatedB,
                 isolatedA,
-                () -> List.of(web, app).forEach(it -> it.sh(pings(isolatedB))));
+                () -> List.of(web, app).forEach(it -> it.send(pings(isolatedB))));
         assertNothingArrives(
-                app, web, () -> List.of(isolatedA, isolatedB).forEach(it -> it.sh(pings(app))));
+                app, web, () -> List.of(isolatedA, isolatedB).forEach(it -> it.send(pings(app))));
     }
 
-    @Test
-    void aRuleAdmitsOnlyItsClientsAndPorts() {
-        assertNothingArrives(db, web, () -> List.of(guest, app).forEach(it -> it.sh(pings(db))));
+    private static void aRuleAdmitsOnlyItsClientsAndPorts() {
+        assertNothingArrives(db, web, () -> List.of(guest, app).forEach(it -> it.send(pings(db))));
         for (String address : db.addresses) {
             assertEquals(
                     List.of(true, false, false),
@@ -185,8 +186,7 @@ class KernelSecurityTest {
         }
     }
 
-    @Test
-    void trafficIsReadableOnlyOnATrustedLan() {
+    private static void trafficIsReadableOnlyOnATrustedLan(String path) {
         String words = "in-the-clear";
         String pattern = HexFormat.of().formatHex(words.getBytes(StandardCharsets.US_ASCII));
         Capture capture = new Capture(lan, "greater 700 and less 900");
@@ -201,8 +201,7 @@ class KernelSecurityTest {
                 new String(packets, StandardCharsets.ISO_8859_1).contains(words));
     }
 
-    @Test
-    void noOverlayAddressLeavesByAForeignRoute() {
+    private static void noOverlayAddressLeavesByAForeignRoute() {
         Capture capture = new Capture(lan, "ip and net 10.100.0.0/16");
         a.machine()
                 .sh("ip route add 10.100.0.4 via 10.9.0.9 table 7; ip rule add priority 1 table 7");
@@ -223,6 +222,18 @@ class KernelSecurityTest {
         attempt.run();
         target.addresses.forEach(address -> client.node.assertReaches(client.name, address));
         assertEquals(before + 2, target.pingsReceived(), "pings at " + target.name);
+    }
+
+    private static void sendAsOutsider(String pings) {
+        assertSent(pings, outsider.run("sh", "-c", pings).out());
+    }
+
+    /// @param pings a script with a ping on each line
+    private static void assertSent(String pings, String output) {
+        assertEquals(
+                pings.lines().count(),
+                output.lines().filter(it -> it.startsWith("1 packets transmitted")).count(),
+                output);
     }
 
     private static String pings(Container target) {
