@@ -88,6 +88,9 @@ public final class ContainerBenchmark {
         if (wiring != Wiring.VETH && !List.of("", "--kernel", "--many", "--rules").contains(what)) {
             refuse("--link cannot be combined with " + what);
         }
+        if (what.equals("--memory") && words.length > 1) {
+            refuse("--memory takes no other options");
+        }
         System.out.println(Origin.here(Path.of(System.getProperty("warren.checkout"))).text());
         if (what.equals("--memory")) {
             System.out.println(NodeMemory.measure());
