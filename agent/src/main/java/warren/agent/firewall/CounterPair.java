@@ -10,7 +10,7 @@ import warren.linux.netfilter.Nftables;
 
 /// Two named counters for one kind of packet, before and after the host's own filters. The
 /// difference is what those filters dropped since the table was loaded. At a hook without
-/// [HostFilters], both stay zero.
+/// [HostFilters], packets are not counted, except by `agentBeforeRouting` and its counterpart.
 enum CounterPair {
     TUNNEL_IN,
     TUNNEL_OUT,

@@ -3,6 +3,7 @@ package warren.agent.firewall;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import warren.linux.netfilter.NftChain;
 import warren.linux.netfilter.Nftables;
 
@@ -10,7 +11,8 @@ import warren.linux.netfilter.Nftables;
 /// chain before and one after those filters, to count what they drop. Every encrypted packet passes
 /// these chains, so the table omits them elsewhere.
 ///
-/// An outdated value can hide a drop from `warren status`, but cannot admit a forbidden packet.
+/// Until the next reload, an outdated value can hide a drop from `warren status` or cost a probe,
+/// but it cannot admit a forbidden packet.
 record HostFilters(boolean input, boolean output) {
     static final HostFilters BOTH = new HostFilters(true, true);
 
@@ -19,9 +21,10 @@ record HostFilters(boolean input, boolean output) {
             return BOTH;
         }
         try {
-            List<NftChain> chains = nftables.filterAndRouteChains();
+            // Source NAT at input must see probes with the tunnel's port. Docker has NAT at output.
             return new HostFilters(
-                    filters(nftables, chains, "input"), filters(nftables, chains, "output"));
+                    anyFilters(nftables, nftables.chainsAt("input", Set.of("filter", "nat"))),
+                    anyFilters(nftables, nftables.chainsAt("output", Set.of("filter", "route"))));
         } catch (IOException _) { // as when a chain is deleted meanwhile
             return BOTH;
         }
@@ -30,21 +33,26 @@ record HostFilters(boolean input, boolean output) {
     /// Whether legacy iptables may filter. It announces no changes, so even an empty table counts.
     static boolean hasLegacyTables() {
         try {
-            return Iptables.legacyTableNames().stream().anyMatch(name -> !name.equals("nat"));
+            return Iptables.hasLegacyTables();
         } catch (IOException _) {
             return true;
         }
     }
 
-    private static boolean filters(Nftables nftables, List<NftChain> chains, String hook)
-            throws IOException {
+    private static boolean anyFilters(Nftables nftables, List<NftChain> chains) throws IOException {
         for (NftChain chain : chains) {
-            if (hook.equals(chain.filterHook())
-                    && !NftRuleset.owns(chain)
-                    && !nftables.acceptsAll(chain)) {
+            if (!NftRuleset.owns(chain) && !isUnused(nftables, chain)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /// The jump that [HostFirewall] has inserted stays after the firewall's own rules are gone.
+    private static boolean isUnused(Nftables nftables, NftChain chain) throws IOException {
+        String jump = nftables.firstJump(chain);
+        return (jump != null && jump.startsWith(Iptables.CHAIN + "-"))
+                ? nftables.acceptsAllAfterFirstRule(chain)
+                : nftables.acceptsAll(chain);
     }
 }

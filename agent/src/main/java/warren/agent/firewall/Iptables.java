@@ -109,11 +109,9 @@ record Iptables(String program) {
         return all;
     }
 
-    /// The legacy tables of both families, such as `filter` and `nat`.
-    static List<String> legacyTableNames() throws IOException {
-        List<String> all = new ArrayList<>(tableNames(LEGACY));
-        all.addAll(tableNames(LEGACY_IPV6));
-        return all;
+    /// Whether any legacy table exists, such as `mangle`.
+    static boolean hasLegacyTables() throws IOException {
+        return !tableNames(LEGACY).isEmpty() || !tableNames(LEGACY_IPV6).isEmpty();
     }
 
     private static List<String> tableNames(Path file) throws IOException {

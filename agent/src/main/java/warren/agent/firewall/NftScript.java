@@ -33,7 +33,8 @@ final class NftScript {
         EARLY_INPUT("filter hook input priority -1000"),
         LATE_INPUT("filter hook input priority 1000"),
         /// Takes the rules of both input chains on a host without input filters. It runs before
-        /// IPVS, at priority 98, can take a container's packet.
+        /// IPVS, at priority 98, can take a container's packet. An early rule that accepts a packet
+        /// also skips the late rules here, so it must not match probes or other agents' packets.
         INPUT("filter hook input priority 90"),
         EARLY_FORWARD("filter hook forward priority -1000"),
         LATE_FORWARD("filter hook forward priority 1000"),

@@ -18,8 +18,7 @@ final class ShortcutRules {
     private ShortcutRules() {}
 
     /// Lets the tunnel's packets leave up to three chains by the first rule. Add these before all
-    /// other
-    /// rules. The rules below serve the other underlay packets.
+    /// other rules. The rules below serve the other underlay packets.
     ///
     /// @param counted whether the table has the [CounterPair]s, which these rules then increment
     static void addTunnel(
@@ -42,7 +41,8 @@ final class ShortcutRules {
     }
 
     /// The names of all of Warren's interfaces but the tunnel start like those of containers. Each
-    /// match copies the name, so one match for `w*` replaces those for `wr*` and `wg0`.
+    /// match copies the name, so one match for `w*` replaces those for `wr*` and `wg0`. Packets
+    /// from a link such as `wlan0` then take the next shortcut.
     private static String notFromOwnLink(String tunnel) {
         char initial = NodeNetwork.CONTAINER_LINKS.charAt(0);
         return tunnel.charAt(0) == initial

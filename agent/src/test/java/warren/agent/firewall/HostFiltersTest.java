@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.process.Tool;
+import warren.cluster.probe.Probe;
 import warren.linux.namespace.NetworkNamespace;
 
 /// The table has counting chains exactly where the host has a firewall.
@@ -38,6 +40,7 @@ class HostFiltersTest {
                     """
     # what the administrator runs later | input chains | output chains | reported
     iptables-nft -P INPUT DROP | 2 | 1 | arrive at
+    iptables-nft -A INPUT -j DROP | 2 | 1 | arrive at
     iptables-nft -A OUTPUT -j DROP | 1 | 2 | leave from
     iptables-nft -t mangle -A OUTPUT -j DROP | 1 | 2 | leave from
     iptables-legacy -A INPUT -j DROP | 2 | 2 | arrive at
@@ -50,6 +53,8 @@ class HostFiltersTest {
                 filter -> {
                     sh(command);
                     assertFalse(filter.isRulesetLoaded() && filter.isOpen(), "a pass is due");
+                    filter.applyRuleset(Rulesets.FULL);
+                    filter.open(List.of()); // inserts a jump, and so causes another pass
                     filter.applyRuleset(Rulesets.FULL);
                     sendTunnelPackets();
 
@@ -67,6 +72,7 @@ class HostFiltersTest {
                     sh("iptables-nft -P FORWARD DROP; iptables-nft -t nat -A OUTPUT -j RETURN");
                     sh("iptables-nft -P INPUT DROP; iptables-nft -P OUTPUT DROP");
                     filter.applyRuleset(Rulesets.FULL);
+                    filter.open(List.of());
                     assertChains(2, 2);
 
                     sh("iptables-nft -P INPUT ACCEPT; iptables-nft -P OUTPUT ACCEPT");
@@ -75,6 +81,34 @@ class HostFiltersTest {
 
                     assertChains(1, 1);
                     assertEquals(List.of(), filter.drops());
+                });
+    }
+
+    @Test
+    void probesKeepTheTunnelsPortUntilAfterNatAtInput() throws IOException {
+        withoutFirewall(
+                filter -> {
+                    sh("iptables-nft -t nat -A INPUT -j SNAT --to-source 192.0.2.9");
+                    filter.applyRuleset(Rulesets.FULL);
+
+                    assertChains(2, 1);
+                });
+    }
+
+    /// The table is not reloaded here. iptables' last filter has priority 50, and IPVS has 98.
+    @ParameterizedTest
+    @CsvSource({"50, 20", "98, 0"})
+    void theMergedChainRunsAfterFirewallsAndBeforeIpvs(int priority, int probesSeen)
+            throws IOException {
+        withoutFirewall(
+                _ -> {
+                    sh(
+                            "nft 'table ip own { chain c { type filter hook input priority %d; udp dport %d counter; }; }'"
+                                    .formatted(priority, PORT));
+                    send(ByteBuffer.allocate(32).putInt(Probe.MAGIC).array());
+
+                    String table = sh("nft list table ip own");
+                    assertTrue(table.contains("packets " + probesSeen + " "), table);
                 });
     }
 
@@ -101,12 +135,19 @@ class HostFiltersTest {
     }
 
     private static void sendTunnelPackets() throws IOException {
+        send(new byte[32]);
+    }
+
+    private static void send(byte[] payload) throws IOException {
         try (DatagramSocket socket = new DatagramSocket(PORT)) {
             for (int i = 0; i < 20; i++) {
                 try {
                     socket.send(
                             new DatagramPacket(
-                                    new byte[32], 32, InetAddress.ofLiteral("127.0.0.1"), PORT));
+                                    payload,
+                                    payload.length,
+                                    InetAddress.ofLiteral("127.0.0.1"),
+                                    PORT));
                 } catch (IOException _) {
                     // an output filter has dropped it
                 }

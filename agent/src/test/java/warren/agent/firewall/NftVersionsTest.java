@@ -42,8 +42,8 @@ class NftVersionsTest {
                                     "with " + used);
                         }
                         nft.load(
-                                Rulesets.FULL.text(
-                                        Set.of(), new HostFilters(false, false), Map.of()));
+                                Rulesets.withTunnel("wg0")
+                                        .text(Set.of(), new HostFilters(false, false), Map.of()));
                         for (Set<NftFeature> missing : Rulesets.subsets(NftFeature.values())) {
                             assertDoesNotThrow(
                                     () -> nft.load(Rulesets.FULL.text(missing)),
@@ -120,7 +120,7 @@ class NftVersionsTest {
                 String listed =
                         here.run(
                                 () -> {
-                                    writer.load(Rulesets.FULL.text(Set.of()));
+                                    writer.load(Rulesets.withTunnel("wg0").text(Set.of()));
                                     String text = Tool.run("", reader, "list", "ruleset");
                                     new Nft(reader).load(Rulesets.FULL.text(Set.of()));
                                     return text;

@@ -21,7 +21,7 @@ record ChainRules(Nftables nftables, NftChain chain) {
     private static final int NFTA_VERDICT_CHAIN = 2;
     private static final byte NF_ACCEPT = 1;
 
-    boolean acceptsAll() throws IOException {
+    boolean acceptsAllAfter(int leadingRules) throws IOException {
         PayloadWriter query =
                 head().string(NftChain.NFTA_CHAIN_TABLE, chain.table())
                         .string(NftChain.NFTA_CHAIN_NAME, chain.name());
@@ -32,7 +32,8 @@ record ChainRules(Nftables nftables, NftChain chain) {
                                 NFT_MSG_NEWCHAIN,
                                 query)
                         .get(NFTA_CHAIN_POLICY);
-        return Arrays.equals(policy, new byte[] {0, 0, 0, NF_ACCEPT}) && rules().isEmpty();
+        return Arrays.equals(policy, new byte[] {0, 0, 0, NF_ACCEPT})
+                && rules().size() <= leadingRules;
     }
 
     @Nullable String firstJump() throws IOException {

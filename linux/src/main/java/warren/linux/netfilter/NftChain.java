@@ -12,7 +12,8 @@ import warren.linux.netlink.PayloadReader;
 /// A chain of nftables.
 ///
 /// @param family as `nft` writes it: `inet`, `ip` or `ip6`
-/// @param filterHook `input`, `forward` and so on for a base chain of type `filter`, otherwise null
+/// @param filterHook `input`, `forward` and so on for a base chain of type `filter`, or of a type
+///     that [Nftables#chainsAt] was asked for; otherwise null
 public record NftChain(String family, String table, String name, @Nullable String filterHook) {
     // Numbers of `include/uapi/linux/netfilter.h` and `nf_tables.h`.
     private static final Map<Integer, String> FAMILIES = Map.of(1, "inet", 2, "ip", 10, "ip6");

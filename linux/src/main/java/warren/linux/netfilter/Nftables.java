@@ -114,12 +114,11 @@ public final class Nftables implements AutoCloseable {
         return chains(Set.of("filter"));
     }
 
-    /// The base chains that see every packet at their hook. Chains of type `route`, such as
-    /// `OUTPUT` in iptables' table `mangle`, can drop packets too, and have a `filterHook` here.
-    public List<NftChain> filterAndRouteChains() throws IOException {
-        return chains(Set.of("filter", "route")).stream()
-                .filter(it -> it.filterHook() != null)
-                .toList();
+    /// The base chains at a hook.
+    ///
+    /// @param types of `filter`, `nat` and `route`
+    public List<NftChain> chainsAt(String hook, Set<String> types) throws IOException {
+        return chains(types).stream().filter(it -> hook.equals(it.filterHook())).toList();
     }
 
     private List<NftChain> chains(Set<String> types) throws IOException {
@@ -131,7 +130,12 @@ public final class Nftables implements AutoCloseable {
 
     /// Whether a base chain has no rules and the policy `accept`.
     public boolean acceptsAll(NftChain chain) throws IOException {
-        return new ChainRules(this, chain).acceptsAll();
+        return new ChainRules(this, chain).acceptsAllAfter(0);
+    }
+
+    /// Whether a base chain has at most one rule, and the policy `accept`.
+    public boolean acceptsAllAfterFirstRule(NftChain chain) throws IOException {
+        return new ChainRules(this, chain).acceptsAllAfter(1);
     }
 
     /// The chain to which the first rule sends every packet; null if it does anything else.

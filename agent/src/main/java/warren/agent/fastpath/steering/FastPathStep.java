@@ -267,7 +267,8 @@ public final class FastPathStep implements Feature {
     private void activate(Loaded with, NetworkMap map, Snapshot snapshot, int tunnel)
             throws IOException {
         boolean inherited = state == Inactive.UNCONTROLLED;
-        var _ = revokePermits(with.fastPath.permits()); // of the time before the programs stopped
+        // The rules may have changed while the programs were off.
+        var _ = revokePermits(with.fastPath.permits());
         Filters filters = with.fastPath.filters();
         FastPathPlan next =
                 with.survey.run(
