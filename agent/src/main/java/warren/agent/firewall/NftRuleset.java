@@ -57,11 +57,16 @@ public record NftRuleset(
     /// What a node on a trusted subnet may send without encryption.
     ///
     /// @param address its IPv4 address on the underlay
+    /// @param subnet the trusted subnet that contains this address
     /// @param prefixes the overlay IPv4 addresses it owns; its IPv6 addresses end with the same
     ///     bits
-    public record VxlanSender(IpAddress address, List<IpPrefix> prefixes) {
+    public record VxlanSender(IpAddress address, IpPrefix subnet, List<IpPrefix> prefixes) {
         public VxlanSender {
             prefixes = List.copyOf(prefixes);
+        }
+
+        static List<IpPrefix> subnets(List<VxlanSender> senders) {
+            return senders.stream().map(VxlanSender::subnet).distinct().toList();
         }
 
         /// Splits the prefixes that contain `source` so that none does.
@@ -76,7 +81,7 @@ public record NftRuleset(
                     }
                 }
             }
-            return new VxlanSender(address, rest);
+            return new VxlanSender(address, subnet, rest);
         }
     }
 

@@ -32,6 +32,7 @@ final class VxlanRules {
             return;
         }
         script.add(Hook.PREROUTING, ours + "jump wr_vxlan");
+        addOutgoing(script, ours, senders);
         Map<IpAddress, List<IpPrefix>> owned =
                 new TreeMap<>(Comparator.comparingLong(IpAddress::low));
         for (NftRuleset.VxlanSender sender : senders) {
@@ -62,6 +63,17 @@ final class VxlanRules {
                 ip6 saddr $overlay6 ip6 daddr $overlay6 accept
                 $drop
                 """);
+    }
+
+    /// If the route to a trusted subnet disappears, the kernel sends VXLAN by the default route,
+    /// from that link's address. These rules keep such plaintext on the host.
+    private static void addOutgoing(
+            NftScript script, String ours, List<NftRuleset.VxlanSender> senders) {
+        script.add(Hook.POSTROUTING, ours + "jump wr_vxlan_out");
+        for (IpPrefix subnet : NftRuleset.VxlanSender.subnets(senders)) {
+            script.add("wr_vxlan_out", "ip saddr %1$s ip daddr %1$s return".formatted(subnet));
+        }
+        script.add("wr_vxlan_out", "$drop");
     }
 
     private static void addSender(NftScript script, IpAddress address, List<IpPrefix> prefixes) {

@@ -101,6 +101,19 @@ public final class HostNetwork {
         return assigned.contains(address);
     }
 
+    /// The addresses in a subnet, on links that are up, including those that [#ownAddresses] omits.
+    public List<IpAddress> addressesIn(IpPrefix subnet) {
+        return snapshot.addresses().stream()
+                .filter(each -> subnet.contains(each.address()))
+                .filter(each -> isUp(snapshot.link(each.link())))
+                .map(AssignedAddress::address)
+                .toList();
+    }
+
+    private static boolean isUp(@Nullable Link link) {
+        return link != null && link.up();
+    }
+
     private boolean isReachable(AssignedAddress assigned) {
         if (isLocal(assigned.address().toInetAddress())) {
             return false; // first, because each container adds three and a link lookup is linear

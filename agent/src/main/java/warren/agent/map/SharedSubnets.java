@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.map;
 
+import java.util.Comparator;
 import java.util.List;
 import warren.agent.kernel.HostNetwork;
 import warren.cluster.node.HostPort;
@@ -22,6 +23,22 @@ public final class SharedSubnets {
                 .toList();
     }
 
+    /// This host's addresses that keep it from using a trusted subnet, because it does not announce
+    /// them.
+    public static List<IpAddress> unannounced(
+            List<IpPrefix> trusted, HostNetwork underlay, List<HostPort> announced) {
+        List<IpAddress> known = addresses(announced);
+        return trusted.stream()
+                .filter(subnet -> !isOn(subnet, underlay.ownAddresses(), known))
+                .flatMap(subnet -> underlay.addressesIn(subnet).stream())
+                .filter(
+                        address ->
+                                !known.contains(address)
+                                        || !underlay.ownAddresses().contains(address))
+                .distinct()
+                .toList();
+    }
+
     private static boolean isOn(IpPrefix subnet, List<IpAddress> own, List<IpAddress> announced) {
         List<IpAddress> there = own.stream().filter(subnet::contains).toList();
         return !there.isEmpty() && announced.containsAll(there);
@@ -38,6 +55,14 @@ public final class SharedSubnets {
         return addresses(peer.endpoints()).stream()
                 .filter(address -> shared.stream().anyMatch(subnet -> subnet.contains(address)))
                 .toList();
+    }
+
+    /// The widest of the trusted subnets that contain the address of a VXLAN peer.
+    public static IpPrefix around(IpAddress peer, List<IpPrefix> own) {
+        return own.stream()
+                .filter(subnet -> subnet.contains(peer))
+                .min(Comparator.comparingInt(IpPrefix::length))
+                .orElseThrow();
     }
 
     /// The IP addresses among the endpoints, without DNS names.

@@ -21,6 +21,7 @@ import warren.agent.kernel.VxlanDevice;
 import warren.agent.kernel.VxlanPeer;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
+import warren.agent.map.SharedSubnets;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
@@ -103,7 +104,8 @@ public final class VxlanStep {
         for (Member peer : now.peers()) {
             IpAddress address = now.vxlanSender(peer.record());
             if (address != null) {
-                senders.add(new NftRuleset.VxlanSender(address, now.blocks(peer.record())));
+                IpPrefix subnet = SharedSubnets.around(address, now.local().trusted());
+                senders.add(new NftRuleset.VxlanSender(address, subnet, now.blocks(peer.record())));
             }
         }
         return senders;

@@ -72,6 +72,7 @@ class NftRulesetTest {
         var sender =
                 new NftRuleset.VxlanSender(
                         IpAddress.parse("192.0.2.2"),
+                        IpPrefix.parse("192.0.2.0/24"),
                         List.of(IpPrefix.parse("10.100.8.0/29"), IpPrefix.parse("10.100.9.0/26")));
         assertEquals(
                 "[10.100.9.0/26, 10.100.8.0/30, 10.100.8.6/31, 10.100.8.4/32]",

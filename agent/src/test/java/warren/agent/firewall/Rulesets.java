@@ -187,7 +187,10 @@ final class Rulesets {
     }
 
     static NftRuleset.VxlanSender sender(String address, String... owned) {
-        return new NftRuleset.VxlanSender(IpAddress.parse(address), prefixes(owned));
+        return new NftRuleset.VxlanSender(
+                IpAddress.parse(address),
+                new IpPrefix(IpAddress.parse(address), 16),
+                prefixes(owned));
     }
 
     private static List<IpPrefix> prefixes(String... texts) {

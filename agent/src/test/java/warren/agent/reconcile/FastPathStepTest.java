@@ -273,6 +273,30 @@ class FastPathStepTest {
         assertTrue(node.forwarded() < 100, "only oversized packets take the normal path");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"OFF", "AUTO"})
+    void vxlanDoesNotFollowTheDefaultRouteOutOfTheTrustedSubnet(FastPathMode mode)
+            throws IOException {
+        node = new WiredNode(mode, directory);
+        node.sh(
+                """
+                ip address add 203.0.113.2/24 dev eth1
+                ip neighbour add 203.0.113.1 lladdr 2:0:0:0:0:9 dev eth1
+                ip route add default via 203.0.113.1
+                ip route delete 192.0.2.0/24
+                """);
+        assertFalse(
+                outputOf(packets.fromContainer(LOCAL, REMOTE)).contains(WiredNode.OTHER_LAN),
+                "before the agent notices");
+
+        node.pass();
+        assertEquals(List.of(), outputOf(packets.fromContainer(LOCAL, REMOTE)));
+
+        node.sh("ip route add 192.0.2.0/24 dev eth0");
+        node.pass();
+        assertFast(mode == FastPathMode.AUTO);
+    }
+
     /// Replies could arrive on the other link, where conntrack would call them invalid.
     @Test
     void aPeerWithSeveralNextHopsTakesTheNormalPath() throws IOException {

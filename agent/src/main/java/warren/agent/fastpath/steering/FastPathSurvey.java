@@ -25,6 +25,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.NetworkMap;
+import warren.agent.map.SharedSubnets;
 import warren.agent.problem.NameList;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
@@ -33,6 +34,7 @@ import warren.linux.route.Link;
 import warren.linux.route.MacAddress;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// Finds the containers and VXLAN peers that can use the fast path, and notes why others cannot.
 /// Both directions of a connection must take the same path: conntrack marks a reply as invalid
@@ -174,8 +176,11 @@ final class FastPathSurvey {
                 continue;
             }
             Route route = kernel.routeTo(remote);
+            IpPrefix subnet = SharedSubnets.around(remote, map.local().trusted());
             String obstacle =
-                    nodeObstacle != null ? nodeObstacle : routeObstacle(route, snapshot, filters);
+                    nodeObstacle != null
+                            ? nodeObstacle
+                            : routeObstacle(route, subnet, snapshot, filters);
             if (obstacle == null && underlay.hasMultipathRoute(remote)) {
                 obstacle = "its route has several next hops";
             }
@@ -210,12 +215,16 @@ final class FastPathSurvey {
 
     /// Why the fast path cannot use the route to a peer; null if it can.
     private static @Nullable String routeObstacle(
-            @Nullable Route route, Snapshot snapshot, Filters filters) throws IOException {
-        boolean usable =
-                route != null && route.type() == Route.Type.UNICAST && route.source() != null;
+            @Nullable Route route, IpPrefix trusted, Snapshot snapshot, Filters filters)
+            throws IOException {
+        IpAddress source =
+                (route == null || route.type() != Route.Type.UNICAST) ? null : route.source();
         Link link = route == null ? null : snapshot.link(route.link());
-        if (!usable || link == null || link.address() == null || link.master() != 0) {
+        if (source == null || link == null || link.address() == null || link.master() != 0) {
             return "VXLAN needs a route on an Ethernet link that is not in a VRF";
+        }
+        if (!trusted.contains(source)) {
+            return "its route leaves the trusted subnet";
         }
         return filters.hasForeignIngress(link.index())
                 ? "another program has an ingress filter on the LAN's link"
