@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +99,9 @@ final class FirewallProductsTest {
                 == 0;
     }
 
-    private void applyRemedy(String code, String program) {
+    /// Returns the command.
+    @CanIgnoreReturnValue
+    private String applyRemedy(String code, String program) {
         List<Finding> seen = new ArrayList<>();
         a.await(
                 code,
@@ -112,6 +115,7 @@ final class FirewallProductsTest {
         assertTrue(command.startsWith(program + " "), command);
         a.machine().sh(command);
         assertWorks();
+        return command;
     }
 
     private void assertWorks() {
@@ -128,6 +132,7 @@ final class FirewallProductsTest {
         startCluster();
         assertWorks();
         b.warren("why", CA).orFail();
+        openVxlan("ufw");
         a.machine().sh("ufw delete allow Warren; ufw deny 51000:52000/udp");
         // Otherwise conntrack keeps admitting the flow that the profile allowed.
         a.machine()
@@ -213,6 +218,7 @@ final class FirewallProductsTest {
         a.awaitHealthy();
         b.warren("why", "a").orFail();
         applyRemedy("firewall-drops-forwarding", "firewall-cmd");
+        openVxlan("firewall-cmd");
     }
 
     private void drop(String hook, String match) {
@@ -241,15 +247,18 @@ final class FirewallProductsTest {
 
     @Test
     void blockedVxlan() {
-        for (WarrenNode node : List.of(a, b)) {
-            node.machine()
-                    .write(
-                            "/etc/warren/agent.conf",
-                            WarrenNode.CONFIGURATION + "trust = 10.9.0.0/24\n");
-        }
         a.machine().sh("iptables -A INPUT -p udp --dport 4789 -j DROP");
         startCluster();
-        applyRemedy("vxlan-blocked", "iptables");
+        openVxlan("iptables");
+    }
+
+    /// VXLAN is not authenticated, so the remedy must open its port only to the trusted subnet.
+    private void openVxlan(String program) {
+        List.of(a, b).forEach(node -> node.warren("trust", "10.9.0.0/24").orFail());
+        String command = applyRemedy("vxlan-blocked", program);
+        assertTrue(command.contains("10.9.0.0/24"), command);
+        b.await("it uses VXLAN", agent -> agent.peers().getFirst().path().equals("vxlan"));
+        List.of(a, b).forEach(node -> node.warren("trust", "10.9.0.0/24", "--remove").orFail());
     }
 
     @Test

@@ -27,6 +27,24 @@ record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) 
         return new AcceptRule("input", List.of(match), "--add-port=" + port + "/udp");
     }
 
+    /// @param subnets IPv4 subnets
+    static AcceptRule inboundFrom(List<IpPrefix> subnets, int port) {
+        List<Match> matches = new ArrayList<>();
+        List<String> richRules = new ArrayList<>();
+        for (IpPrefix subnet : subnets) {
+            matches.add(
+                    new Match(
+                            "ip",
+                            "ip saddr %s udp dport %d".formatted(subnet, port),
+                            "-s %s -p udp --dport %d".formatted(subnet, port),
+                            "allow from %s to any port %d proto udp".formatted(subnet, port)));
+            richRules.add(
+                    "--add-rich-rule='rule family=ipv4 source address=%s port port=%d protocol=udp accept'"
+                            .formatted(subnet, port));
+        }
+        return new AcceptRule("input", matches, String.join(" ", richRules));
+    }
+
     static AcceptRule outboundFrom(int port) {
         Match match = udp("sport", port, "allow out proto udp from any port " + port);
         return new AcceptRule("output", List.of(match), null);

@@ -83,7 +83,12 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                             "firewall drops all packets from devices",
                             "allow UDP " + rules.devices().port(),
                             AcceptRule.inbound(rules.devices().port()));
-            case VXLAN_IN -> vxlan("inbound", AcceptRule.inbound(VxlanDevice.PORT));
+            case VXLAN_IN ->
+                    vxlan(
+                            "inbound",
+                            AcceptRule.inboundFrom(
+                                    NftRuleset.VxlanSender.subnets(rules.vxlanSenders()),
+                                    VxlanDevice.PORT));
             case VXLAN_OUT -> vxlan("outbound", AcceptRule.outboundTo(VxlanDevice.PORT));
             case DNS ->
                     dns(
