@@ -104,6 +104,13 @@ final class CloudNetworkTest {
         assertFalse(downloads(a, "guest"));
     }
 
+    @Test
+    @Order(4)
+    void statusNamesATrustedAddressThatTheEndpointsOmit() {
+        a.warren("endpoint", "--set", "203.0.113.1").orFail();
+        a.awaitProblem("10.9.0.1 is in a trusted subnet but is not used for VXLAN");
+    }
+
     private static boolean downloads(WarrenNode node, String container) {
         String curl = "curl -fsS --connect-timeout 2 -m 60 --noproxy * " + DB + "/file";
         return node.inContainer(container, curl.split(" ")).out().endsWith("\n200000\n");

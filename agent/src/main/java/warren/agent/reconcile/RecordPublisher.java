@@ -22,6 +22,7 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.RecordBudget;
 import warren.control.Finding;
 import warren.control.TrustRequest;
+import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Keeps the endpoints, claims, trusted subnets and relays in this node's record current. Confined
@@ -34,6 +35,7 @@ public final class RecordPublisher {
     private final GossipLoop gossip;
     private final LiveMap map;
     private volatile boolean reachable = true;
+    private volatile List<IpAddress> unannounced = List.of();
     private volatile List<HostPort> localSeeds = List.of();
 
     public RecordPublisher(NodeCore core, TrustedSubnets subnets, Containers containers) {
@@ -49,6 +51,7 @@ public final class RecordPublisher {
     void publish(HostNetwork underlay) {
         NetworkMap now = map.get();
         List<HostPort> endpoints = endpoints(underlay);
+        unannounced = SharedSubnets.unannounced(subnets.all(), underlay, endpoints);
         reachable = !endpoints.isEmpty();
         localSeeds =
                 new LocalEndpoints(List.of(), NodeAddress.inside(now.cluster()))
@@ -94,6 +97,19 @@ public final class RecordPublisher {
                         ProblemCode.NO_ENDPOINT.of(
                                 "this host has no address that other nodes can reach",
                                 "bring its network link up, add an address, or set one with `warren endpoint --set HOST`"));
+    }
+
+    /// Why this node does not use a trusted subnet in which it has an address.
+    public List<Finding> trustProblems() {
+        return unannounced.stream().map(RecordPublisher::unusedTrust).toList();
+    }
+
+    private static Finding unusedTrust(IpAddress address) {
+        return ProblemCode.TRUST_MISMATCH.of(
+                "this host's address "
+                        + address
+                        + " is in a trusted subnet but is not used for VXLAN, so traffic stays encrypted",
+                "if you have set endpoints, add the address with `warren endpoint --set`; it must not be on a VPN, or on a bridge that has only virtual ports and no default route");
     }
 
     /// The host's own addresses with the join port, whether or not they are advertised.
