@@ -24,6 +24,15 @@ bench_nodes() {
     maven verify -pl systemtest -am -Pbenchmark -Dspotless.check.skip=true -Dtest.nodeArgs= "${test[@]}"
 }
 
+# Runs a command in the guest with the scheduler's wakeup preemption off. Both hosts share the guest's only core, so a
+# worker of the receiver would interrupt the sender. A cheaper packet path then gets shorter batches, and looks slower.
+# shellcheck disable=SC2016 # the guest expands these
+without_preemption=(sh -ec 'mount -t debugfs debugfs /sys/kernel/debug
+    features=/sys/kernel/debug/sched/features
+    [ -e "$features" ] || features=/sys/kernel/debug/sched_features # before Linux 5.13
+    echo NO_WAKEUP_PREEMPTION >"$features"
+    exec "$@"' -)
+
 bench() {
     local what guest=()
     if [[ ${1:-} == --guest ]]; then
@@ -59,8 +68,12 @@ bench() {
     shift
     if ((${#guest[@]} != 0)); then
         guest+=("$(mktemp -d "$root/target/guest.XXXX")")
-        # These flags turn off C2, without which the userspace tunnel carries a fraction of its traffic.
-        [[ $what == containers ]] || guest+=(env "WARREN_JAVA_OPTS=$(node_jvm_flags)")
+        if [[ $what != containers ]]; then
+            # These flags turn off C2, without which the userspace tunnel carries a fraction of its traffic.
+            guest+=(env "WARREN_JAVA_OPTS=$(node_jvm_flags)")
+        elif [[ ${WARREN_GUEST_PREEMPTION:-off} != on ]]; then
+            guest+=("${without_preemption[@]}")
+        fi
     fi
     exec "${guest[@]}" "$root/bench/$what" "$@"
 }
