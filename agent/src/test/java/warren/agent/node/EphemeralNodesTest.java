@@ -45,6 +45,18 @@ class EphemeralNodesTest extends TwoPermanentNodes {
     }
 
     @Test
+    void aNodeThatReachesNoPeerNamesItsOwnFaultFirst() throws IOException {
+        agents.destroy(runner(TIMEOUT));
+        agents.destroy(b);
+        a.host().filter().refuse("nft is broken");
+        a.host().filter().flush();
+        pass(40);
+
+        String verdict = a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).verdict();
+        assertTrue(verdict.contains("nft is broken"), verdict);
+    }
+
+    @Test
     void aVanishedNodeRaisesNoProblemAndItsAddressAndNameAreFreed() throws IOException {
         Agent runner = runner(TIMEOUT);
         assertTrue(a.resolve("runner.warren.internal").contains(ADDRESS));

@@ -53,13 +53,23 @@ record PeerCause(
                         && !peer.has(Fact.STILL_SENDING)
                         && !peer.has(Fact.JOIN_PORT_OPEN);
         return vanished()
+                .map(gone -> othersConnected ? gone : cutOff().orElse(gone))
                 .or(this::replaced)
                 .or(() -> blocking(lostToAll ? List.of() : local))
                 .or(this::membership)
                 .or(this::route)
                 .or(() -> blocking(peer.remoteFindings()))
-                .or(() -> EntryPointCause.find(peer, entryFailures).map(EntryFailure::finding))
+                .or(this::entryFailure)
                 .or(this::fromTests);
+    }
+
+    /// Why this node reaches no peer. Such a node cannot know whether a peer has vanished.
+    private Optional<Finding> cutOff() {
+        return blocking(local).or(this::route).or(this::entryFailure);
+    }
+
+    private Optional<Finding> entryFailure() {
+        return EntryPointCause.find(peer, entryFailures).map(EntryFailure::finding);
     }
 
     private Optional<Finding> fromTests() {
