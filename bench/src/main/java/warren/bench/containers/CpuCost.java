@@ -15,10 +15,10 @@ enum CpuCost {
     FAST_PATH("Fast path", "bpf_prog_.*|cls_bpf_classify|tcf_classify|tc_run"),
     CIPHER("Kernel cipher", ".*(chacha|poly1305).*"),
     /// The callers of these functions do not count: an interrupt runs on top of any code, and the
-    /// bridge's hooks forward packets themselves.
+    /// bridge's hooks and the fast path send packets themselves.
     KERNEL(
             "Other kernel code",
-            "(asm_)?(sysvec_.*|common_interrupt)|__do_softirq|handle_softirqs|br_.*"),
+            "(asm_)?(sysvec_.*|common_interrupt)|__do_softirq|handle_softirqs|br_.*|wg_xmit"),
     USER("User space", ""),
     IDLE("Idle", "do_idle");
 

@@ -16,6 +16,7 @@ class CpuCostTest {
         "HOOKS, nf_hook_slow ip_rcv",
         "FAST_PATH, trie_lookup_elem bpf_prog_56b199bbdb29a0b9_wr_lan cls_bpf_classify handle_softirqs",
         "CIPHER, chacha_8block_xor_avx2 wg_packet_encrypt_worker",
+        "KERNEL, skb_segment wg_xmit bpf_clone_redirect cls_bpf_classify",
         "KERNEL, veth_xmit br_nf_forward_finish nf_hook_slow",
         "KERNEL, ip_rcv handle_softirqs nf_conntrack_in",
         "KERNEL, ip_rcv __do_softirq default_idle do_idle",
