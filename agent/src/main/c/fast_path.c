@@ -73,7 +73,7 @@ struct ethernet {
     __be16 type;
 };
 
-// Maps. The agent writes these structures in Destination.java, Permit.java, BridgePorts.java and FastPath.java.
+// Maps. The agent writes these structures in Destination.java, PermitKey.java, BridgePorts.java and FastPath.java.
 
 enum kind { NORMAL, CONTAINER, TUNNEL, VXLAN };
 

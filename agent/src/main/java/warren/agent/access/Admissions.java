@@ -48,7 +48,7 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
         for (Container container : map.local().containers()) {
             AccessRule rule = container.rule();
             if (rule != null) {
-                List<AccessFilters.Entry> resolved = new ArrayList<>();
+                List<AccessFilters.Permit> permits = new ArrayList<>();
                 for (AccessRule.Entry entry : rule.entries()) {
                     List<IpAddress> sources =
                             Client.of(entry, container, overlay).stream()
@@ -56,11 +56,11 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
                                     .map(NamedAddress::address)
                                     .distinct()
                                     .toList();
-                    resolved.add(resolve(entry.isForAnyone() ? null : sources, entry.ports()));
+                    permits.add(permit(entry.isForAnyone() ? null : sources, entry.ports()));
                 }
                 targets.add(
                         new AccessFilters.Target(
-                                container.hostInterface(), container.address(), resolved));
+                                container.hostInterface(), container.address(), permits));
             }
         }
         List<IpAddress> here =
@@ -68,10 +68,10 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
         return new Admissions(new AccessFilters(targets, here, quarantined), held);
     }
 
-    private static AccessFilters.Entry resolve(@Nullable List<IpAddress> sources, Ports ports) {
+    private static AccessFilters.Permit permit(@Nullable List<IpAddress> sources, Ports ports) {
         List<String> protocols =
                 ports.protocols().stream().map(it -> it.name().toLowerCase(Locale.ROOT)).toList();
-        return new AccessFilters.Entry(
+        return new AccessFilters.Permit(
                 sources,
                 ports.equals(Ports.ALL) ? List.of() : protocols,
                 ports.first(),
@@ -86,9 +86,9 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
         String link = container.hostInterface();
         List<AccessRule.Entry> found = new ArrayList<>();
         for (AccessFilters.Target target : filters.targets()) {
-            if (target.link().equals(link) && target.entries().size() == entries.size()) {
+            if (target.link().equals(link) && target.permits().size() == entries.size()) {
                 for (int i = 0; i < entries.size(); i++) {
-                    List<IpAddress> sources = target.entries().get(i).sources();
+                    List<IpAddress> sources = target.permits().get(i).sources();
                     if (sources == null || (source != null && sources.contains(source))) {
                         found.add(entries.get(i));
                     }

@@ -14,7 +14,7 @@ public final class PermitTable {
     private static final byte[] UNUSED_VALUE = {0};
 
     private final BpfMap map;
-    private final Set<Permit> installed = new HashSet<>();
+    private final Set<PermitKey> installed = new HashSet<>();
 
     PermitTable(BpfMap map) {
         this.map = map;
@@ -25,9 +25,9 @@ public final class PermitTable {
     }
 
     /// Deletes the entries that are not wanted, and returns them.
-    public List<Permit> restrict(Set<Permit> wanted) throws IOException {
-        List<Permit> unwanted = installed.stream().filter(it -> !wanted.contains(it)).toList();
-        for (Permit permit : unwanted) {
+    public List<PermitKey> restrict(Set<PermitKey> wanted) throws IOException {
+        List<PermitKey> unwanted = installed.stream().filter(it -> !wanted.contains(it)).toList();
+        for (PermitKey permit : unwanted) {
             map.delete(permit.encode());
             installed.remove(permit);
         }
@@ -37,11 +37,11 @@ public final class PermitTable {
     /// Adds the entries that are missing.
     ///
     /// @param wanted the entries of the last successful [#restrict], at most [#capacity]
-    public void complete(Set<Permit> wanted) throws IOException {
+    public void complete(Set<PermitKey> wanted) throws IOException {
         if (installed.size() == wanted.size()) {
             return;
         }
-        for (Permit permit : wanted) {
+        for (PermitKey permit : wanted) {
             if (!installed.contains(permit)) {
                 map.put(permit.encode(), UNUSED_VALUE);
                 installed.add(permit);

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.firewall.AccessFilters.Permit;
 import warren.agent.firewall.AccessFilters.Target;
 import warren.agent.firewall.NftScript.Hook;
 import warren.agent.kernel.VxlanDevice;
@@ -131,9 +132,9 @@ final class AccessChains {
         filters.targets().forEach(target -> addChain(target, refused));
     }
 
-    private static boolean fitsHashSet(AccessFilters.Entry entry) {
-        return entry.sources() != null
-                && (entry.protocols().isEmpty() || entry.firstPort() == entry.lastPort());
+    private static boolean fitsHashSet(Permit permit) {
+        return permit.sources() != null
+                && (permit.protocols().isEmpty() || permit.firstPort() == permit.lastPort());
     }
 
     private void addLookups(Family family) {
@@ -141,15 +142,15 @@ final class AccessChains {
         List<String> ports = new ArrayList<>();
         for (Target target : filters.targets()) {
             String to = family.address.apply(target.address()) + " . ";
-            for (AccessFilters.Entry entry :
-                    target.entries().stream().filter(AccessChains::fitsHashSet).toList()) {
-                for (IpAddress source : Objects.requireNonNull(entry.sources())) {
+            for (Permit permit :
+                    target.permits().stream().filter(AccessChains::fitsHashSet).toList()) {
+                for (IpAddress source : Objects.requireNonNull(permit.sources())) {
                     String pair = to + family.address.apply(source);
-                    if (entry.protocols().isEmpty()) {
+                    if (permit.protocols().isEmpty()) {
                         pairs.add(pair);
                     }
-                    for (String protocol : entry.protocols()) {
-                        ports.add(pair + " . " + protocol + " . " + entry.firstPort());
+                    for (String protocol : permit.protocols()) {
+                        ports.add(pair + " . " + protocol + " . " + permit.firstPort());
                     }
                 }
             }
@@ -180,10 +181,10 @@ final class AccessChains {
     }
 
     private void addChain(Target target, @Nullable Map<String, Long> refused) {
-        for (AccessFilters.Entry entry : target.entries()) {
-            if (!fitsHashSet(entry)) {
-                for (String source : sourceMatches(entry.sources())) {
-                    portMatches(entry)
+        for (Permit permit : target.permits()) {
+            if (!fitsHashSet(permit)) {
+                for (String source : sourceMatches(permit.sources())) {
+                    portMatches(permit)
                             .forEach(port -> script.add(chain(target), source + port + "return"));
                 }
             }
@@ -203,14 +204,14 @@ final class AccessChains {
     private void addOwnConnections(Target target) {
         // Two spans keep the rule short, and leave out most of the ephemeral ports.
         Map<Boolean, IntSummaryStatistics> spans = new TreeMap<>();
-        for (AccessFilters.Entry entry : target.entries()) {
-            if (entry.sources() != null && !entry.protocols().equals(List.of("udp"))) {
+        for (Permit permit : target.permits()) {
+            if (permit.sources() != null && !permit.protocols().equals(List.of("udp"))) {
                 IntSummaryStatistics span =
                         spans.computeIfAbsent(
-                                entry.firstPort() >= FIRST_EPHEMERAL_PORT,
+                                permit.firstPort() >= FIRST_EPHEMERAL_PORT,
                                 _ -> new IntSummaryStatistics());
-                span.accept(entry.firstPort());
-                span.accept(entry.lastPort());
+                span.accept(permit.firstPort());
+                span.accept(permit.lastPort());
             }
         }
         if (spans.values().stream().noneMatch(span -> span.getMin() == 0)) { // 0: all ports
@@ -246,11 +247,11 @@ final class AccessChains {
         return sources.isEmpty() ? List.of() : matches;
     }
 
-    private static List<String> portMatches(AccessFilters.Entry entry) {
-        String range = range(entry.firstPort(), entry.lastPort());
-        return entry.protocols().isEmpty()
+    private static List<String> portMatches(Permit permit) {
+        String range = range(permit.firstPort(), permit.lastPort());
+        return permit.protocols().isEmpty()
                 ? List.of("")
-                : entry.protocols().stream().map(it -> it + " dport " + range + " ").toList();
+                : permit.protocols().stream().map(it -> it + " dport " + range + " ").toList();
     }
 
     private static String chain(Target target) {

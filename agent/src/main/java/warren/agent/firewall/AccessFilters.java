@@ -16,19 +16,18 @@ public record AccessFilters(
     public static final AccessFilters NONE = new AccessFilters(List.of(), List.of(), List.of());
 
     /// A container with a rule.
-    public record Target(String link, IpAddress address, List<Entry> entries) {}
+    public record Target(String link, IpAddress address, List<Permit> permits) {}
 
-    /// An entry of a rule, such as `web:80`.
-    ///
     /// @param sources null for any
     /// @param protocols `tcp`, `udp` or both; empty for all traffic, whatever the ports
-    public record Entry(
+    public record Permit(
             @Nullable List<IpAddress> sources,
             List<String> protocols,
             int firstPort,
             int lastPort) {}
 
-    /// Changes whenever the filters do.
+    /// Changes whenever the filters do. The next agent compares it with the [LoadedRuleset], so the
+    /// names of these records and their components must stay the same across releases.
     String digest() {
         return NameHash.of(toString(), 32);
     }

@@ -14,12 +14,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.firewall.Rulesets.Use;
+import warren.control.text.NameHash;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// The generated text. System tests show what it does to packets.
 class NftRulesetTest {
     private static final String FULL = Rulesets.FULL.text(Set.of());
+
+    @Test
+    void theDigestOfAccessFiltersIsThatOfEarlierReleases() {
+        var permit = new AccessFilters.Permit(null, List.of("tcp"), 80, 81);
+        var target = new AccessFilters.Target("wr0", IpAddress.parse("10.0.0.2"), List.of(permit));
+        String released =
+                "AccessFilters[targets=[Target[link=wr0, address=10.0.0.2, permits=[Permit[sources=null,"
+                        + " protocols=[tcp], firstPort=80, lastPort=81]]]], local=[], quarantined=[]]";
+
+        assertEquals(
+                NameHash.of(released, 32),
+                new AccessFilters(List.of(target), List.of(), List.of()).digest());
+    }
 
     @Test
     void noIdentifierCanBecomeAKeyword() {

@@ -79,12 +79,12 @@ final class Rulesets {
 
     private static AccessFilters access() {
         List<IpAddress> web = List.of(IpAddress.parse("10.100.4.9"), IpAddress.parse("10.100.8.9"));
-        List<AccessFilters.Entry> permits =
+        List<AccessFilters.Permit> permits =
                 List.of(
-                        new AccessFilters.Entry(web, List.of("tcp", "udp"), 80, 80),
-                        new AccessFilters.Entry(web, List.of("udp"), 0, 65535),
-                        new AccessFilters.Entry(web, List.of(), 0, 65535),
-                        new AccessFilters.Entry(null, List.of("tcp"), 9187, 9187));
+                        new AccessFilters.Permit(web, List.of("tcp", "udp"), 80, 80),
+                        new AccessFilters.Permit(web, List.of("udp"), 0, 65535),
+                        new AccessFilters.Permit(web, List.of(), 0, 65535),
+                        new AccessFilters.Permit(null, List.of("tcp"), 9187, 9187));
         return new AccessFilters(
                 IntStream.range(0, 6)
                         .mapToObj(

@@ -203,7 +203,7 @@ class AccessRulesTest {
                         .access()
                         .targets()
                         .getFirst()
-                        .entries()
+                        .permits()
                         .getLast()
                         .sources());
     }

@@ -105,7 +105,7 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
                         .filter(it -> it.link().equals(target.link()))
                         .allMatch(
                                 it ->
-                                        it.entries().stream()
+                                        it.permits().stream()
                                                 .anyMatch(
                                                         permit ->
                                                                 permit.sources() == null

@@ -57,7 +57,7 @@ class AccessDifferentialTest {
 
     private void compare(WiredNode normal, WiredNode fast, int changes) throws IOException {
         for (String server : PROTECTED) {
-            AccessFilters.Entry[] rule = randomRule(server);
+            AccessFilters.Permit[] rule = randomRule(server);
             normal.protect(server, rule);
             fast.protect(server, rule);
         }
@@ -81,7 +81,7 @@ class AccessDifferentialTest {
                                 fast);
             }
             String server = any(PROTECTED);
-            AccessFilters.Entry[] rule = randomRule(server);
+            AccessFilters.Permit[] rule = randomRule(server);
             normal.admit(server, rule);
             fast.admit(server, rule);
         }
@@ -117,8 +117,8 @@ class AccessDifferentialTest {
         return expected;
     }
 
-    private AccessFilters.Entry[] randomRule(String server) {
-        List<AccessFilters.Entry> rule = new ArrayList<>(List.of(permit(":9187", "*")));
+    private AccessFilters.Permit[] randomRule(String server) {
+        List<AccessFilters.Permit> rule = new ArrayList<>(List.of(permit(":9187", "*")));
         for (String ports : ENTRIES) {
             List<String> clients =
                     ALL.stream().filter(_ -> random.nextInt(ports.isEmpty() ? 4 : 2) == 0).toList();
@@ -127,7 +127,7 @@ class AccessDifferentialTest {
                 clients.forEach(client -> onceAdmitted.add(List.of(server, client)));
             }
         }
-        return rule.toArray(AccessFilters.Entry[]::new);
+        return rule.toArray(AccessFilters.Permit[]::new);
     }
 
     private Flow randomFlow() {

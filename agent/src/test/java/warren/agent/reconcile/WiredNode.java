@@ -129,7 +129,7 @@ final class WiredNode implements AutoCloseable {
     private FirewallStep firewall;
     private KernelStep routes;
     private VxlanStep vxlan;
-    private final Map<String, List<AccessFilters.Entry>> rules = new TreeMap<>();
+    private final Map<String, List<AccessFilters.Permit>> rules = new TreeMap<>();
     FastPathStep fastPath;
 
     WiredNode(FastPathMode mode, Path directory) throws IOException {
@@ -389,9 +389,9 @@ final class WiredNode implements AutoCloseable {
     ///
     /// @param ports as after a name, such as `:80/tcp`
     /// @param clients `*` for anyone
-    static AccessFilters.Entry permit(String ports, String... clients) {
+    static AccessFilters.Permit permit(String ports, String... clients) {
         Ports parsed = Ports.parse(ports);
-        return new AccessFilters.Entry(
+        return new AccessFilters.Permit(
                 List.of(clients).contains("*")
                         ? null
                         : Stream.of(clients).map(IpAddress::parse).toList(),
@@ -405,19 +405,19 @@ final class WiredNode implements AutoCloseable {
     }
 
     /// Changes whom a protected container admits, with the steps of a partial pass.
-    void admit(String address, AccessFilters.Entry... permits) throws IOException {
+    void admit(String address, AccessFilters.Permit... permits) throws IOException {
         loadRule(address, permits);
         run(fastPath::admitClients);
     }
 
     /// The same for a pass that ends once the ruleset is loaded.
-    void loadRule(String address, AccessFilters.Entry... permits) throws IOException {
+    void loadRule(String address, AccessFilters.Permit... permits) throws IOException {
         rules.put(address, List.of(permits));
         run(() -> secure(List.of(TRUSTED)));
     }
 
     /// Gives a container an access rule.
-    void protect(String address, AccessFilters.Entry... permits) throws IOException {
+    void protect(String address, AccessFilters.Permit... permits) throws IOException {
         rules.put(address, List.of(permits));
         Container bare = container(address);
         Container next =

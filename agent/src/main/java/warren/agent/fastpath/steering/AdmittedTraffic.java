@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import warren.agent.fastpath.Permit;
+import warren.agent.fastpath.PermitKey;
 import warren.agent.firewall.AccessFilters;
 import warren.net.IpAddress;
 
 /// The ruleset's access filters as entries for the fast path's [PermitTable].
 ///
 /// @param omitted the containers whose entries do not fit, and whose traffic takes the normal path
-record AdmittedTraffic(AccessFilters filters, Set<Permit> permits, Set<IpAddress> omitted) {
+record AdmittedTraffic(AccessFilters filters, Set<PermitKey> permits, Set<IpAddress> omitted) {
     static final AdmittedTraffic NONE = new AdmittedTraffic(AccessFilters.NONE, Set.of(), Set.of());
 
     private static final int TCP = 6;
@@ -20,15 +20,15 @@ record AdmittedTraffic(AccessFilters filters, Set<Permit> permits, Set<IpAddress
 
     /// @param capacity how many permits the table holds
     static AdmittedTraffic of(AccessFilters filters, int capacity) {
-        Set<Permit> permits = new HashSet<>();
+        Set<PermitKey> permits = new HashSet<>();
         Set<IpAddress> omitted = new HashSet<>();
         for (AccessFilters.Target target : filters.targets()) {
             if (permits.size() + count(target) > capacity) {
                 omitted.add(target.address());
                 continue;
             }
-            for (AccessFilters.Entry entry : target.entries()) {
-                List<Permit> services = services(target, entry);
+            for (AccessFilters.Permit entry : target.permits()) {
+                List<PermitKey> services = services(target, entry);
                 for (int client : clients(entry)) {
                     services.forEach(service -> permits.add(service.withClient(client)));
                 }
@@ -39,31 +39,36 @@ record AdmittedTraffic(AccessFilters filters, Set<Permit> permits, Set<IpAddress
 
     /// Counts a container's permits without creating them, because there may be millions.
     private static long count(AccessFilters.Target target) {
-        return target.entries().stream()
+        return target.permits().stream()
                 .mapToLong(entry -> (long) clients(entry).length * services(target, entry).size())
                 .sum();
     }
 
     /// The permits that the entry would need if it admitted anyone.
-    private static List<Permit> services(AccessFilters.Target target, AccessFilters.Entry entry) {
+    private static List<PermitKey> services(
+            AccessFilters.Target target, AccessFilters.Permit entry) {
         int server = (int) target.address().low();
         if (entry.protocols().isEmpty()) {
-            return List.of(Permit.allTraffic(server, Permit.ANYONE));
+            return List.of(PermitKey.allTraffic(server, PermitKey.ANYONE));
         }
-        List<Permit> permits = new ArrayList<>();
+        List<PermitKey> permits = new ArrayList<>();
         for (String name : entry.protocols()) {
             int protocol = name.equals("tcp") ? TCP : UDP;
             permits.addAll(
-                    Permit.ports(
-                            server, Permit.ANYONE, protocol, entry.firstPort(), entry.lastPort()));
+                    PermitKey.ports(
+                            server,
+                            PermitKey.ANYONE,
+                            protocol,
+                            entry.firstPort(),
+                            entry.lastPort()));
         }
         return permits;
     }
 
-    private static int[] clients(AccessFilters.Entry entry) {
+    private static int[] clients(AccessFilters.Permit entry) {
         List<IpAddress> sources = entry.sources();
         return sources == null
-                ? new int[] {Permit.ANYONE}
+                ? new int[] {PermitKey.ANYONE}
                 : sources.stream().mapToInt(it -> (int) it.low()).toArray();
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.fastpath.Destination;
-import warren.agent.fastpath.Permit;
+import warren.agent.fastpath.PermitKey;
 import warren.agent.fastpath.TrackedConnections;
 import warren.agent.map.NetworkMap;
 import warren.net.IpAddress;
@@ -51,10 +51,10 @@ final class ConntrackHandover {
     }
 
     /// A protected container's own connections to a client may have used the client's permit.
-    void permitsRevoked(NetworkMap map, List<Permit> revoked) {
+    void permitsRevoked(NetworkMap map, List<PermitKey> revoked) {
         record Pair(@Nullable IpAddress server, @Nullable IpAddress client) {}
         Set<Pair> pairs = new HashSet<>();
-        for (Permit permit : revoked) {
+        for (PermitKey permit : revoked) {
             IpAddress server = IpAddress.v4(permit.server());
             if (map.container(server) != null) {
                 pairs.add(new Pair(server, IpAddress.v4(permit.client())));

@@ -14,7 +14,7 @@ import warren.agent.container.Container;
 import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.Filters;
-import warren.agent.fastpath.Permit;
+import warren.agent.fastpath.PermitKey;
 import warren.agent.fastpath.PermitTable;
 import warren.agent.fastpath.TrackedConnections;
 import warren.agent.feature.Feature;
@@ -138,12 +138,12 @@ public final class FastPathStep implements Feature {
     }
 
     /// Deletes the permits that the access rules no longer grant, and returns them.
-    private List<Permit> revokePermits(PermitTable table) throws IOException {
+    private List<PermitKey> revokePermits(PermitTable table) throws IOException {
         if (access.equals(admitted.filters())) {
             return List.of();
         }
         AdmittedTraffic next = AdmittedTraffic.of(access, table.capacity());
-        List<Permit> revoked = table.restrict(next.permits());
+        List<PermitKey> revoked = table.restrict(next.permits());
         admitted = next;
         return revoked;
     }

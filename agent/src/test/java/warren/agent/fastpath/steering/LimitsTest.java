@@ -30,7 +30,7 @@ class LimitsTest {
     private static AccessFilters.Target target(int host, int clients) {
         List<IpAddress> sources =
                 IntStream.rangeClosed(1, clients).mapToObj(IpAddress::v4).toList();
-        var entry = new AccessFilters.Entry(sources, List.of("tcp", "udp"), 80, 80);
+        var entry = new AccessFilters.Permit(sources, List.of("tcp", "udp"), 80, 80);
         return new AccessFilters.Target("wr" + host, IpAddress.v4(host), List.of(entry));
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class PermitTest {
+class PermitKeyTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
 
     @Test
@@ -18,7 +18,7 @@ class PermitTest {
             int last = first + random.nextInt(Math.min(65536 - first, 1 << random.nextInt(17)));
             String range = first + "-" + last + ", seed " + SEED;
             int next = 17 << 16 | first;
-            for (Permit permit : Permit.ports(1, 2, 17, first, last)) {
+            for (PermitKey permit : PermitKey.ports(1, 2, 17, first, last)) {
                 int size = 1 << (32 - permit.length());
                 assertEquals(next, permit.service(), range);
                 assertEquals(0, next % size, range);
@@ -30,6 +30,6 @@ class PermitTest {
 
     @Test
     void allPortsOfAProtocolTakeOneEntry() {
-        assertEquals(List.of(new Permit(1, 2, 6 << 16, 16)), Permit.ports(1, 2, 6, 0, 65535));
+        assertEquals(List.of(new PermitKey(1, 2, 6 << 16, 16)), PermitKey.ports(1, 2, 6, 0, 65535));
     }
 }

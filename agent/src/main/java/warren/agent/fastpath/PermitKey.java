@@ -11,27 +11,27 @@ import java.util.List;
 /// @param client [#ANYONE], or the address of an admitted client
 /// @param service an IP protocol number in the upper 16 bits, and the server's port in the lower 16
 /// @param length how many leading bits of `service` must match; 0 for all traffic
-public record Permit(int server, int client, int service, int length) {
+public record PermitKey(int server, int client, int service, int length) {
     public static final int ANYONE = 0;
 
-    public static Permit allTraffic(int server, int client) {
-        return new Permit(server, client, 0, 0);
+    public static PermitKey allTraffic(int server, int client) {
+        return new PermitKey(server, client, 0, 0);
     }
 
     /// The fewest permits that cover exactly the ports from `first` to `last`.
-    public static List<Permit> ports(int server, int client, int protocol, int first, int last) {
-        List<Permit> permits = new ArrayList<>();
+    public static List<PermitKey> ports(int server, int client, int protocol, int first, int last) {
+        List<PermitKey> permits = new ArrayList<>();
         for (int port = first; port <= last; ) {
             int size = Integer.lowestOneBit(port | Integer.highestOneBit(last - port + 1));
             int length = Integer.SIZE - Integer.numberOfTrailingZeros(size);
-            permits.add(new Permit(server, client, protocol << 16 | port, length));
+            permits.add(new PermitKey(server, client, protocol << 16 | port, length));
             port += size;
         }
         return permits;
     }
 
-    public Permit withClient(int other) {
-        return new Permit(server, other, service, length);
+    public PermitKey withClient(int other) {
+        return new PermitKey(server, other, service, length);
     }
 
     byte[] encode() {
