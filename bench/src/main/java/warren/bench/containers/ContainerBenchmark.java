@@ -2,164 +2,58 @@
 package warren.bench.containers;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import warren.bench.tunnel.Origin;
-import warren.lab.Lan;
 import warren.lab.Wiring;
 
 /// `./dev bench containers`: throughput, latency and connection rate between containers on two
 /// Warren nodes, compared with alternatives. The baseline runs twice, to show the measurement
 /// noise.
 public final class ContainerBenchmark {
-    private static final String USAGE =
-            """
-            usage: ./dev bench containers [--kernel | --docker | --local | --relay | --websocket | --many | --device | --rules]
-                                          [--link KIND] [--firewall] [--rows N,N] [--profile] [--turns N] [--millis N] [--rounds N] [--seconds N]
-                   ./dev bench containers --memory
-
-            By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
-            --kernel   both tunnels, compared with kernel WireGuard set up by hand; needs --guest if this kernel lacks it
-            --docker   Docker containers, compared with Docker's overlay driver
-            --local    Docker containers on one node, compared with a Docker bridge
-            --relay    a relayed path, compared with a direct one and with re-encrypting midway
-            --websocket  a node without UDP, compared with a relayed path; and its latency on a full, slow link
-            --many     VXLAN with 250 containers on each node and 1,000 peers
-            --device   a device, compared with a plain WireGuard peer of such a gateway
-            --rules    VXLAN to a container with an access rule, alone and among 250
-            --memory   instead of measuring speed, show the memory of a node in each role
-            --rows     sets up only these rows of the result, such as 1,4; the first is the baseline
-            --link     how the hosts are connected, by default and with --kernel, --many or --rules:
-                       veth (default), no-offloads (no transmit offloads, and GRO), gateway or bridge
-            --firewall gives the hosts of every setup stateful input and output chains
-            --profile  instead of measuring speed, show where the CPU time goes; needs perf
-            --turns    how often to measure the speed of each setup (default 100)
-            --millis   the length of a turn's TCP stream (default 40); in a guest, it needs 500 to leave slow start behind
-            --rounds   how often to measure its CPU time or profile (default 3)
-            --seconds  the length of the TCP stream of a round (default 1)
-            """;
-
     private ContainerBenchmark() {}
 
     public static void main(String[] words) {
-        int turns = 100;
-        int millis = 40;
-        int rounds = 3;
-        int seconds = 1;
-        String what = "";
-        Wiring wiring = Wiring.VETH;
-        List<Integer> rows = List.of();
-        boolean profile = false;
-        boolean firewall = false;
-        for (int i = 0; i < words.length; i++) {
-            switch (words[i]) {
-                case "--kernel",
-                        "--docker",
-                        "--local",
-                        "--relay",
-                        "--websocket",
-                        "--many",
-                        "--device",
-                        "--memory",
-                        "--rules" -> {
-                    if (!what.isEmpty()) {
-                        refuse(words[i] + " cannot be combined with " + what);
-                    }
-                    what = words[i];
-                }
-                case "--link" -> wiring = wiring(words, ++i);
-                case "--rows" -> rows = rows(words, ++i);
-                case "--firewall" -> firewall = true;
-                case "--profile" -> profile = true;
-                case "--turns" -> turns = number(words, ++i);
-                case "--millis" -> millis = number(words, ++i);
-                case "--rounds" -> rounds = number(words, ++i);
-                case "--seconds" -> seconds = number(words, ++i);
-                case "--help", "-h" -> {
-                    System.out.print(USAGE);
-                    return;
-                }
-                default -> refuse("no such option: " + words[i]);
-            }
-        }
-        if (wiring != Wiring.VETH && !List.of("", "--kernel", "--many", "--rules").contains(what)) {
-            refuse("--link cannot be combined with " + what);
-        }
-        if (what.equals("--memory") && words.length > 1) {
-            refuse("--memory takes no other options");
-        }
-        System.out.println(Origin.here(Path.of(System.getProperty("warren.checkout"))).text());
-        if (what.equals("--memory")) {
-            System.out.println(NodeMemory.measure());
+        if (List.of(words).contains("--help") || List.of(words).contains("-h")) {
+            System.out.print(ContainerOptions.USAGE);
             return;
         }
-        System.out.println("links: " + wiring);
-
-        var effort = new Rounds.Effort(turns, Duration.ofMillis(millis), rounds, seconds);
-        List<Supplier<TwoHosts>> setups = new ArrayList<>(select(contenders(what, wiring), rows));
-        if (firewall) {
-            setups.replaceAll(setup -> () -> setup.get().withFirewall());
+        ContainerOptions options;
+        List<Supplier<TwoHosts>> setups;
+        try {
+            options = ContainerOptions.parse(words);
+            setups = options.selectRows(contenders(options.comparison(), options.wiring()));
+        } catch (IllegalArgumentException e) {
+            System.err.print(e.getMessage() + "\n" + ContainerOptions.USAGE);
+            System.exit(2);
+            return;
         }
-        compare(setups, what, profile, effort);
-    }
-
-    private static int number(String[] words, int at) {
-        if (at == words.length || !words[at].matches("[1-9][0-9]{0,2}")) {
-            refuse(words[at - 1] + " needs a number from 1 to 999");
+        System.out.println(Origin.here(Path.of(System.getProperty("warren.checkout"))).text());
+        if (options.comparison().equals("--memory")) {
+            System.out.println(NodeMemory.measure());
+        } else {
+            System.out.println("links: " + options.wiring());
+            compare(setups, options);
         }
-        return Integer.parseInt(words[at]);
     }
 
-    private static List<Integer> rows(String[] words, int at) {
-        if (at == words.length || !words[at].matches("[1-9](,[1-9])*")) {
-            refuse("--rows needs numbers such as 1,4");
-        }
-        return Stream.of(words[at].split(",", -1)).map(Integer::valueOf).toList();
-    }
-
-    /// @param rows counted from 1; empty for all
-    private static <T> List<T> select(List<T> all, List<Integer> rows) {
-        if (rows.stream().anyMatch(row -> row > all.size())) {
-            refuse("this comparison has only " + all.size() + " rows");
-        }
-        return rows.isEmpty() ? all : rows.stream().map(row -> all.get(row - 1)).toList();
-    }
-
-    private static Wiring wiring(String[] words, int at) {
-        for (Wiring each : Wiring.values()) {
-            if (at < words.length && words[at].equals(each.toString())) {
-                return each;
-            }
-        }
-        refuse("--link needs one of " + List.of(Wiring.values()));
-        return Wiring.VETH;
-    }
-
-    private static void refuse(String reason) {
-        System.err.print(reason + "\n" + USAGE);
-        System.exit(2);
-    }
-
-    private static void compare(
-            List<Supplier<TwoHosts>> contenders,
-            String what,
-            boolean profile,
-            Rounds.Effort effort) {
+    private static void compare(List<Supplier<TwoHosts>> setups, ContainerOptions options) {
+        Rounds.Effort effort = options.effort();
         List<TwoHosts> all = new ArrayList<>();
         try {
-            contenders.forEach(contender -> all.add(contender.get()));
+            setups.forEach(
+                    setup ->
+                            all.add(options.firewall() ? setup.get().withFirewall() : setup.get()));
             Rounds.warmUp(all, effort.seconds());
-            if (profile) {
+            if (options.profile()) {
                 System.out.println(Profile.measure(all, effort.rounds(), effort.seconds()));
                 return;
             }
             Rounds.print(Rounds.measure(all, effort));
-            if (what.equals("--docker")) {
+            if (options.comparison().equals("--docker") && options.rows().isEmpty()) {
                 System.out.println(WithDocker.starts(all.getFirst(), all.getLast()));
-            } else if (what.equals("--websocket")) {
+            } else if (options.comparison().equals("--websocket")) {
                 System.out.print(WithWebSocket.latencyUnderLoad());
             }
         } finally {
@@ -189,7 +83,7 @@ public final class ContainerBenchmark {
                             () -> WithWarren.attach(WithWarren.userspace(wiring)),
                             ByHand::twoHops,
                             WithWarren::relayed);
-            case "--websocket" -> List.of(WithWarren::relayed, () -> WithWebSocket.fast(new Lan()));
+            case "--websocket" -> List.of(WithWarren::relayed, WithWebSocket::fast);
             case "--local" ->
                     List.of(
                             WithDocker::bridge,

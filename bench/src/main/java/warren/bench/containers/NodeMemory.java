@@ -13,6 +13,7 @@ import warren.lab.LabException;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.ProcessCost;
+import warren.lab.WarrenNode;
 import warren.lab.Wiring;
 
 /// The memory of a node in each role, after the node has carried a TCP stream in that role.
@@ -66,8 +67,9 @@ final class NodeMemory {
             rows.add(row("Relay", Objects.requireNonNull(hosts.between())));
         }
         Lan internet = new Lan();
-        try (TwoHosts hosts = WithWebSocket.fast(internet)) {
-            Machine entryPoint = Objects.requireNonNull(hosts.between());
+        WarrenNode node = WithWebSocket.entryPoint(internet);
+        try (TwoHosts hosts = WithWebSocket.fast(internet, node)) {
+            Machine entryPoint = node.machine();
             carryTraffic(hosts);
             rows.add(row("Node without UDP", hosts.a()));
             rows.add(row("Relay and entry point", entryPoint));
@@ -79,7 +81,7 @@ final class NodeMemory {
                             hosts.b(),
                             entryPoint,
                             List.of());
-            WithDevice.connectLaptop(laptop, entryPoint);
+            WithDevice.connectLaptop(laptop, node);
             carryTraffic(laptop);
             rows.add(row("Gateway, relay and entry point", entryPoint));
         }

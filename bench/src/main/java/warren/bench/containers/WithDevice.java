@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.bench.containers;
 
-import java.io.IOException;
 import java.util.List;
-import warren.control.ControlClient;
 import warren.control.DeviceRequest;
 import warren.control.InitRequest;
 import warren.control.NewDevice;
-import warren.lab.LabException;
-import warren.lab.Machine;
 import warren.lab.WarrenNode;
 
 /// A laptop, which is `ca` itself, that reaches a container on its gateway. Both ends run Warren's
@@ -21,12 +17,12 @@ final class WithDevice {
         WarrenNode gateway = new WarrenNode(hosts.b(), TwoHosts.LAUNCHER);
         gateway.init();
         gateway.container("cb", TwoHosts.CB);
-        connectLaptop(hosts, hosts.b());
+        connectLaptop(hosts, gateway);
         return hosts;
     }
 
-    /// Makes the first of the hosts a device of the node on `gateway`.
-    static void connectLaptop(TwoHosts hosts, Machine gateway) {
+    /// Makes the first of the hosts a device of the gateway.
+    static void connectLaptop(TwoHosts hosts, WarrenNode gateway) {
         NewDevice added = addDevice(gateway);
         ByHand.startUserspaceTunnel(hosts.a());
         hosts.a().write("/run/wg0.conf", added.configuration());
@@ -50,7 +46,7 @@ final class WithDevice {
         connect(hosts);
         gateway.ask(agent -> agent.init(new InitRequest("b", "10.200.0.0/16", List.of())));
         gateway.container("idle", null);
-        NewDevice _ = addDevice(hosts.b());
+        NewDevice _ = addDevice(gateway);
         return hosts;
     }
 
@@ -60,13 +56,9 @@ final class WithDevice {
         return hosts;
     }
 
-    private static NewDevice addDevice(Machine gateway) {
-        try {
-            return new ControlClient(gateway.file(ControlClient.SOCKET.toString()))
-                    .addDevice(new DeviceRequest("laptop", null, null, null, true, null));
-        } catch (IOException e) {
-            throw new LabException("adding a device: " + e.getMessage(), e);
-        }
+    private static NewDevice addDevice(WarrenNode gateway) {
+        var request = new DeviceRequest("laptop", null, null, null, true, null);
+        return gateway.ask(agent -> agent.addDevice(request));
     }
 
     private static void connect(TwoHosts hosts) {

@@ -19,22 +19,29 @@ final class WithWebSocket {
 
     private WithWebSocket() {}
 
-    /// @param internet an empty LAN for the entry point, which the result closes
-    static TwoHosts fast(Lan internet) {
-        TwoHosts hosts = connect("Warren, WebSocket", internet, Office.on(internet, 1));
+    static TwoHosts fast() {
+        Lan internet = new Lan();
+        return fast(internet, entryPoint(internet));
+    }
+
+    /// @param internet the entry point's LAN, which the result closes
+    static TwoHosts fast(Lan internet, WarrenNode entryPoint) {
+        TwoHosts hosts = connect("Warren, WebSocket", internet, entryPoint, Office.on(internet, 1));
         var _ = hosts.stream(SECONDS); // compiling TLS takes longer than the common warm-up
         return hosts;
     }
 
-    private static TwoHosts connect(String name, Lan internet, Office office) {
+    /// A configured node whose agent has not started yet.
+    static WarrenNode entryPoint(Lan internet) {
+        return WithWarren.node(
+                internet.machine("c", 3), "tunnel = userspace\nrelay = 100000\nwebsocket = 443");
+    }
+
+    private static TwoHosts connect(String name, Lan internet, WarrenNode c, Office office) {
         Office home = Office.on(internet, 2);
         office.allowOnlyHttps();
         WarrenNode a = WithWarren.node(office.machine("a", 2), "relay = off");
         WarrenNode b = WithWarren.node(home.machine("b", 2), "relay = off");
-        WarrenNode c =
-                WithWarren.node(
-                        internet.machine("c", 3),
-                        "tunnel = userspace\nrelay = 100000\nwebsocket = 443");
         // The default of Linux. BBR would pause the connection for 200 ms every ten seconds.
         Cable.controlCongestion(a.machine(), "ip", "cubic");
         Cable.controlCongestion(c.machine(), "ip", "cubic");
@@ -56,7 +63,8 @@ final class WithWebSocket {
     /// Pings through a connection of 20 Mbit/s and 50 ms while a TCP stream fills it.
     static String latencyUnderLoad() {
         Lan internet = new Lan();
-        try (TwoHosts hosts = connect("slow", internet, Office.slow(internet, 1, 0))) {
+        try (TwoHosts hosts =
+                connect("slow", internet, entryPoint(internet), Office.slow(internet, 1, 0))) {
             hosts.useCubic();
             var _ = hosts.stream(SECONDS / 2);
             return "At 20 Mbit/s and 50 ms:\n"
