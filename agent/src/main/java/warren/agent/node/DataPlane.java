@@ -164,7 +164,6 @@ final class DataPlane implements Feature {
         registry.addFindings(Check.AGENT, core.host()::outdatedProcesses);
         registry.addFindings(Check.MEMBER, keyOwners::problems);
         registry.addFindings(Check.ENDPOINT, publisher::problems);
-        registry.addFindings(Check.PATHS, publisher::trustProblems);
         registry.addFindings(Check.FIREWALL, core.filter()::problems);
         registry.addFindings(Check.PATHS, paths::problems);
         registry.addFindings(Check.PATHS, () -> PathFaults.detours(map.get()));

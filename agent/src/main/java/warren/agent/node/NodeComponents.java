@@ -135,7 +135,7 @@ final class NodeComponents {
         return List.of(
                 new MemberFeature(core, reconciler, report),
                 new ForgetFeature(core, reconciler),
-                new TrustFeature(core, dataPlane.trusted, reconciler),
+                new TrustFeature(core, dataPlane.trusted, dataPlane.publisher, reconciler),
                 dataPlane,
                 new KeyFeature(core, dataPlane.keyRotation, reconciler),
                 joins,

@@ -9,6 +9,7 @@ import warren.agent.feature.Feature;
 import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.reconcile.Reconciler;
+import warren.agent.reconcile.RecordPublisher;
 import warren.agent.reconcile.TrustedSubnets;
 import warren.control.Trust;
 import warren.control.TrustRequest;
@@ -16,12 +17,19 @@ import warren.control.api.Routes;
 import warren.net.IpPrefix;
 
 /// Implements `warren trust`. Thread-safe.
-record TrustFeature(NodeCore core, TrustedSubnets trusted, Reconciler reconciler)
+record TrustFeature(
+        NodeCore core, TrustedSubnets trusted, RecordPublisher publisher, Reconciler reconciler)
         implements Feature {
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.TRUST, _ -> trust());
         registry.addRoute(Routes.CHANGE_TRUST, this::trust);
+        registry.addFindings(
+                Check.PATHS,
+                () ->
+                        publisher.unannounced().stream()
+                                .map(TrustMismatches::unusedAddress)
+                                .toList());
         registry.addFindings(Check.PATHS, () -> TrustMismatches.findings(core.gossip().view()));
         registry.addFinding(
                 Check.PATHS, () -> TrustMismatches.vxlanBlocked(core.map().get(), core.filter()));

@@ -160,7 +160,7 @@ public final class Pass {
     private Snapshot readHost() throws IOException {
         gateway.publish();
         Snapshot snapshot = kernel.snapshot();
-        vxlan.publish(snapshot, publisher.trusted(new HostNetwork(snapshot)));
+        vxlan.publish(snapshot, publisher.findTrusted(new HostNetwork(snapshot)));
         return snapshot;
     }
 

@@ -51,7 +51,6 @@ public final class RecordPublisher {
     void publish(HostNetwork underlay) {
         NetworkMap now = map.get();
         List<HostPort> endpoints = endpoints(underlay);
-        unannounced = SharedSubnets.unannounced(subnets.all(), underlay, endpoints);
         reachable = !endpoints.isEmpty();
         localSeeds =
                 new LocalEndpoints(List.of(), NodeAddress.inside(now.cluster()))
@@ -77,9 +76,11 @@ public final class RecordPublisher {
         return own.withNat(own.of(underlay, config.tunnelPort()), now.paths().nat());
     }
 
-    /// The trusted subnets that this node is on.
-    List<IpPrefix> trusted(HostNetwork underlay) {
-        return SharedSubnets.own(subnets.all(), underlay, endpoints(underlay));
+    /// Returns the trusted subnets that this node is on, and updates [#unannounced].
+    List<IpPrefix> findTrusted(HostNetwork underlay) {
+        List<HostPort> endpoints = endpoints(underlay);
+        unannounced = SharedSubnets.unannounced(subnets.all(), underlay, endpoints);
+        return SharedSubnets.own(subnets.all(), underlay, endpoints);
     }
 
     void trust(TrustRequest change, HostNetwork underlay) throws IOException {
@@ -99,17 +100,9 @@ public final class RecordPublisher {
                                 "bring its network link up, add an address, or set one with `warren endpoint --set HOST`"));
     }
 
-    /// Why this node does not use a trusted subnet in which it has an address.
-    public List<Finding> trustProblems() {
-        return unannounced.stream().map(RecordPublisher::unusedTrust).toList();
-    }
-
-    private static Finding unusedTrust(IpAddress address) {
-        return ProblemCode.TRUST_MISMATCH.of(
-                "this host's address "
-                        + address
-                        + " is in a trusted subnet but is not used for VXLAN, so traffic stays encrypted",
-                "if you have set endpoints, add the address with `warren endpoint --set`; it must not be on a VPN, or on a bridge that has only virtual ports and no default route");
+    /// This host's addresses that are in a trusted subnet, but not among its endpoints.
+    public List<IpAddress> unannounced() {
+        return unannounced;
     }
 
     /// The host's own addresses with the join port, whether or not they are advertised.

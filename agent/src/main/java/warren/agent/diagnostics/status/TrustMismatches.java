@@ -17,10 +17,10 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeContent;
 import warren.control.Finding;
+import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Finds nodes that meant to trust the same LAN as this node, but configured a different subnet.
-/// Pure.
+/// Explains why traffic on a trusted LAN does not use VXLAN. Pure.
 public final class TrustMismatches {
     private TrustMismatches() {}
 
@@ -37,6 +37,15 @@ public final class TrustMismatches {
 
     private static boolean isOn(IpPrefix subnet, NodeContent node) {
         return SharedSubnets.addresses(node.endpoints()).stream().anyMatch(subnet::contains);
+    }
+
+    /// Reports an address of this host that is in a trusted subnet, but not among its endpoints.
+    public static Finding unusedAddress(IpAddress address) {
+        return ProblemCode.TRUST_MISMATCH.of(
+                "this host's address "
+                        + address
+                        + " is in a trusted subnet but is not used for VXLAN, so traffic stays encrypted",
+                "if you have set endpoints, add the address with `warren endpoint --set`; it must not be on a VPN, or on a bridge that has only virtual ports and no default route");
     }
 
     /// Reports the peers on trusted subnets that VXLAN does not reach; null if there are none, or
