@@ -50,9 +50,11 @@ record HostFilters(boolean input, boolean output) {
 
     /// The jump that [HostFirewall] has inserted stays after the firewall's own rules are gone.
     private static boolean isUnused(Nftables nftables, NftChain chain) throws IOException {
+        if (!nftables.acceptsAllAfterFirstRule(chain)) { // first, so a long chain is read only once
+            return false;
+        }
         String jump = nftables.firstJump(chain);
         return (jump != null && jump.startsWith(Iptables.CHAIN + "-"))
-                ? nftables.acceptsAllAfterFirstRule(chain)
-                : nftables.acceptsAll(chain);
+                || nftables.acceptsAll(chain);
     }
 }

@@ -68,9 +68,9 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
-    public boolean isOpen() {
+    public boolean pollChanges() {
         monitor.sampleIfDue(System.nanoTime());
-        return firewall.isInstalledInLegacy() && !table.missesLegacyFilters();
+        return table.pollLegacyFilters() || !firewall.isInstalledInLegacy();
     }
 
     @Override

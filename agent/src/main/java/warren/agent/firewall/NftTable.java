@@ -60,6 +60,9 @@ final class NftTable implements AutoCloseable {
     /// The filters for which the table was last loaded.
     private HostFilters host = HostFilters.BOTH;
 
+    /// The result of [#pollLegacyFilters], until the next load.
+    private boolean missesLegacyFilters;
+
     private volatile Set<NftFeature> missing = Set.of();
     private volatile @Nullable String rejection;
 
@@ -76,7 +79,7 @@ final class NftTable implements AutoCloseable {
     /// @throws IOException with advice; the previous rules may still apply, see [#isIntact]
     @CanIgnoreReturnValue
     boolean set(NftRuleset wanted) throws IOException {
-        boolean changed = !isIntact() || missesLegacyFilters();
+        boolean changed = !isIntact() || missesLegacyFilters;
         if (!changed && wanted.equals(current)) {
             return false;
         }
@@ -110,6 +113,7 @@ final class NftTable implements AutoCloseable {
                 wanted.access().targets().stream().map(AccessFilters.Target::link).toList();
         int before = nftables().generation(); // first, so that no new filter goes unnoticed
         host = HostFilters.find(nftables());
+        missesLegacyFilters = false;
         apply(wanted, wanted.text(missing, host, refused(links)), before);
         countingSince = generation;
     }
@@ -169,8 +173,10 @@ final class NftTable implements AutoCloseable {
     }
 
     /// Whether legacy iptables has come into use since the table was loaded without its counters.
-    boolean missesLegacyFilters() {
-        return !host.equals(HostFilters.BOTH) && HostFilters.hasLegacyTables();
+    /// If so, the next [#set] reloads the table.
+    boolean pollLegacyFilters() {
+        missesLegacyFilters = !host.equals(HostFilters.BOTH) && HostFilters.hasLegacyTables();
+        return missesLegacyFilters;
     }
 
     /// The generation of nftables at which the table was last loaded or verified.

@@ -40,9 +40,12 @@ public interface PacketFilter extends AutoCloseable {
     /// @param rules as `iptables -S` prints them
     void open(List<String> rules) throws IOException;
 
-    /// Whether the rules of [#open] are still installed in legacy iptables, whose changes can only
-    /// be polled. Also false if a new legacy table requires another [#applyRuleset].
-    boolean isOpen();
+    /// Looks for changes in legacy iptables, which announces none: the rules of [#open] are gone,
+    /// or
+    /// a new table has appeared.
+    ///
+    /// @return whether [#applyRuleset] and [#open] must run again
+    boolean pollChanges();
 
     /// Names the host's own forward chains whose rules apply to traffic between containers. Call it
     /// after [#open].

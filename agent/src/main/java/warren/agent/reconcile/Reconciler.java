@@ -223,7 +223,7 @@ public final class Reconciler implements ReconcileLoop {
         if (schedule.isFullPassDue(nowNanos)
                 || host.tunnel().isReplacing()
                 || gateway.isDue()
-                || (check && !filter.isOpen())) {
+                || (check && filter.pollChanges())) {
             fullPass();
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
         } else if (schedule.isPassDue(nowNanos) || peers.keyRotation().needsPass(nowNanos)) {

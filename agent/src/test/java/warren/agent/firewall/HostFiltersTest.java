@@ -52,7 +52,7 @@ class HostFiltersTest {
         withoutFirewall(
                 filter -> {
                     sh(command);
-                    assertFalse(filter.isRulesetLoaded() && filter.isOpen(), "a pass is due");
+                    assertTrue(!filter.isRulesetLoaded() || filter.pollChanges(), "a pass is due");
                     filter.applyRuleset(Rulesets.FULL);
                     filter.open(List.of()); // inserts a jump, and so causes another pass
                     filter.applyRuleset(Rulesets.FULL);
@@ -120,7 +120,7 @@ class HostFiltersTest {
                         sh("ip link set lo up");
                         filter.applyRuleset(Rulesets.FULL);
                         filter.open(List.of());
-                        assertTrue(filter.isOpen());
+                        assertFalse(filter.pollChanges());
                         assertChains(1, 1);
                         steps.run(filter);
                         return true;

@@ -128,27 +128,19 @@ final class Rulesets {
                                     IpAddress.parse("10.100.5." + i),
                                     IpAddress.parse("fd22::5:" + i))));
         }
-        return new NftRuleset(
-                FULL.tunnel(),
-                FULL.overlay(),
-                FULL.nodes(),
-                all,
-                FULL.borrowed(),
-                FULL.ports(),
-                FULL.vxlanSenders(),
-                FULL.isolation(),
-                FULL.served(),
-                FULL.devices(),
-                FULL.access(),
-                FULL.unused());
+        return fullWith(FULL.tunnel(), all);
     }
 
     static NftRuleset withTunnel(String name) {
+        return fullWith(name, FULL.containers());
+    }
+
+    private static NftRuleset fullWith(String tunnel, List<NftRuleset.SourceFilter> containers) {
         return new NftRuleset(
-                name,
+                tunnel,
                 FULL.overlay(),
                 FULL.nodes(),
-                FULL.containers(),
+                containers,
                 FULL.borrowed(),
                 FULL.ports(),
                 FULL.vxlanSenders(),

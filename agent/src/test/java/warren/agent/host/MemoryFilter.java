@@ -129,8 +129,8 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
-    public boolean isOpen() {
-        return open;
+    public boolean pollChanges() {
+        return !open;
     }
 
     @Override

@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -43,7 +44,7 @@ class PartialPassTest {
         a.host().filter().flush();
         agents.pass(Duration.ofMillis(600));
         assertEquals(before, a.rawText());
-        assertTrue(a.host().filter().isOpen());
+        assertFalse(a.host().filter().pollChanges());
     }
 
     @Test
