@@ -41,8 +41,7 @@ public interface PacketFilter extends AutoCloseable {
     void open(List<String> rules) throws IOException;
 
     /// Looks for changes in legacy iptables, which announces none: the rules of [#open] are gone,
-    /// or
-    /// a new table has appeared.
+    /// or a new table has appeared.
     ///
     /// @return whether [#applyRuleset] and [#open] must run again
     boolean pollChanges();
