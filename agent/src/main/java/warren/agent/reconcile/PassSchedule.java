@@ -35,6 +35,7 @@ final class PassSchedule {
     private long lastFullNanos;
     private long nextFullNanos;
     private long nextCheckNanos;
+    private long lastPollNanos;
     private long passGapNanos = GAP_NANOS;
     private boolean requested;
     private boolean failing;
@@ -45,6 +46,7 @@ final class PassSchedule {
         lastFullNanos = lastPassNanos;
         nextFullNanos = nowNanos;
         nextCheckNanos = nowNanos;
+        lastPollNanos = nowNanos;
     }
 
     boolean isFullPassDue(long nowNanos) {
@@ -57,6 +59,16 @@ final class PassSchedule {
 
     boolean isCheckDue(long nowNanos) {
         return nextCheckNanos - nowNanos <= 0;
+    }
+
+    /// Returns whether to poll the host's firewall now, and if so restarts the period. Each pass
+    /// postpones the next check, so frequent passes would otherwise prevent all polls.
+    boolean takePoll(long nowNanos) {
+        boolean due = isCheckDue(nowNanos) || nowNanos - lastPollNanos >= CHECK_NANOS;
+        if (due) {
+            lastPollNanos = nowNanos;
+        }
+        return due;
     }
 
     /// Whether the last full pass succeeded, and only containers' links have changed since.

@@ -208,28 +208,26 @@ public final class Reconciler implements ReconcileLoop {
 
     /// Updates the ruleset after containers have lost their links. Called on the loop.
     public void detached() {
-
         partialPass(Scope.CONTAINERS);
         grants.poll(host.nanoTime());
     }
 
     private long onTimer(long nowNanos) throws IOException {
-
         if (grantsChanged || !filter.isRulesetLoaded()) {
             grantsChanged = false;
             partialPass(Scope.CONTAINERS);
         }
-        boolean check = schedule.isCheckDue(nowNanos);
-        if (schedule.isFullPassDue(nowNanos)
+        boolean firewallChanged = schedule.takePoll(nowNanos) && filter.pollChanges();
+        if (firewallChanged
+                || schedule.isFullPassDue(nowNanos)
                 || host.tunnel().isReplacing()
-                || gateway.isDue()
-                || (check && filter.pollChanges())) {
+                || gateway.isDue()) {
             fullPass();
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
         } else if (schedule.isPassDue(nowNanos) || peers.keyRotation().needsPass(nowNanos)) {
             partialPass(Scope.TUNNEL);
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
-        } else if (check) {
+        } else if (schedule.isCheckDue(nowNanos)) {
             observePeers();
             schedule.checkEnded(paths.isBusy(), host.nanoTime() - nowNanos, host.nanoTime());
         }

@@ -28,6 +28,7 @@ public final class MemoryFilter implements PacketFilter {
     private Set<NftFeature> missing = Set.of();
     private boolean open;
     private boolean openingRefused;
+    private int polls;
     private Runnable onLoad = () -> {};
     private List<String> chains = List.of();
 
@@ -130,7 +131,13 @@ public final class MemoryFilter implements PacketFilter {
 
     @Override
     public boolean pollChanges() {
+        polls++;
         return !open;
+    }
+
+    /// How often [#pollChanges] was called.
+    public int polls() {
+        return polls;
     }
 
     @Override

@@ -48,6 +48,16 @@ class PartialPassTest {
     }
 
     @Test
+    void frequentPassesDoNotPreventPollingTheHostFirewall() throws IOException {
+        int before = a.host().filter().polls();
+        for (int second = 0; second < 12; second++) {
+            a.daemon().running().components().reconciler.wake();
+            agents.pass(Duration.ofSeconds(1));
+        }
+        assertTrue(a.host().filter().polls() >= before + 2, "one poll in five seconds");
+    }
+
+    @Test
     void aPeerThatStartsToTrustTheLanMaySendByVxlan() throws IOException {
         agents.network().blockVxlan(b.host()); // so that no route of a changes
         TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
