@@ -279,7 +279,7 @@ final class PathFinder {
         }
         recomputeNanos = nowNanos + peers.size() * PAUSE_NANOS;
         boolean unadvertised = snapshot.nat() != null && !snapshot.nat().advertised();
-        if ((renew(nowNanos) || selector.isStale() || changed || unadvertised)
+        if ((renew(nowNanos) || selector.isStale(nowNanos) || changed || unadvertised)
                 && topology != null) {
             recompute(topology.self(), nowNanos);
         }

@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.map.TunnelHealth;
 import warren.agent.peer.Peer.Summary;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
@@ -25,11 +28,21 @@ final class RelaySelector {
     /// How many members are tried as relays at once.
     private static final int SEARCHED = 4;
 
+    /// How long a node without NAT keeps its relays after the last use. A peer's reboot is enough
+    /// to
+    /// make it select relays, and each of those runs a process for as long as it has clients.
+    private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private final Relays relays;
     private final RelayEndpoints endpoints;
     private final NavigableMap<NodeId, Peer> peers;
     private List<NodeId> announced = List.of();
     private Map<NodeId, Endpoint> usable = Map.of();
+
+    /// When to withdraw the announced relays; empty while there are none, or they are needed.
+    private OptionalLong withdrawalNanos = OptionalLong.empty();
+
+    private boolean withdrawn;
 
     /// @param peers a live view, which this class only reads
     RelaySelector(Relays relays, RelayEndpoints endpoints, NavigableMap<NodeId, Peer> peers) {
@@ -43,20 +56,48 @@ final class RelaySelector {
         return announced;
     }
 
-    /// Adopts the relays in this node's record while none are selected.
+    /// Adopts the relays in this node's record while none are selected. After a withdrawal, the
+    /// record is merely out of date.
     void adopt(List<NodeId> inRecord) {
-        announced = announced.isEmpty() ? inRecord : announced;
+        announced = announced.isEmpty() && !withdrawn ? inRecord : announced;
     }
 
-    /// Whether the usable relays have changed since the last [#select].
-    boolean isStale() {
-        return !relays.usable().equals(usable);
+    /// Whether [#select] is due although no peer has changed.
+    boolean isStale(long nowNanos) {
+        return !relays.usable().equals(usable) || isWithdrawalDue(nowNanos);
+    }
+
+    private boolean isWithdrawalDue(long nowNanos) {
+        return withdrawalNanos.isPresent() && withdrawalNanos.getAsLong() - nowNanos <= 0;
+    }
+
+    /// Withdraws relays that have been unused for long. One of them must reply, because this node
+    /// could otherwise be behind a NAT that no reachable member sees.
+    private void withdrawIfUnused(long nowNanos) {
+        if (announced.stream().noneMatch(relays::isUsable)
+                || peers.values().stream().anyMatch(RelaySelector::needsRelay)) {
+            withdrawalNanos = OptionalLong.empty();
+        } else if (withdrawalNanos.isEmpty()) {
+            withdrawalNanos = OptionalLong.of(nowNanos + UNUSED_NANOS);
+        } else if (isWithdrawalDue(nowNanos)) {
+            withdrawalNanos = OptionalLong.empty();
+            announced = List.of();
+            withdrawn = true;
+        }
+    }
+
+    private static boolean needsRelay(Peer peer) {
+        Summary path = peer.summary();
+        boolean running = peer.endpoints().alive() || path.health() == TunnelHealth.WITHOUT_AGENT;
+        boolean indirect = path.kind() != null && !path.kind().isDirectUdp();
+        return path.outside() != null || path.cutOff() || (running && indirect);
     }
 
     /// Decides which relays to register with. A node behind NAT registers with all that others
     /// announce, so that they can reach it there. Any other node does so when it needs a relay
     /// itself.
     void select(NodeId self, long nowNanos) {
+        withdrawIfUnused(nowNanos);
         List<NodeId> others = new ArrayList<>();
         boolean needed = !announced.isEmpty();
         for (Peer peer : peers.values()) {

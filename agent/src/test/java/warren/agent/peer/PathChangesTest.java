@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.peer;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -11,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.node.FastCurves;
+import warren.cluster.node.NodeId;
 
 /// Measures the outage between two communicating nodes when their path changes, in virtual time.
 /// Two other nodes have public addresses.
@@ -75,6 +78,41 @@ class PathChangesTest {
         a.router().restart();
         assertTrue(longestSilence("NAT started anew") < 6);
         assertTrue(isDirect());
+    }
+
+    @Test
+    void aNodeWithoutNatWithdrawsItsRelaysWhenTheyAreNoLongerUsed() {
+        start(SimulatedNat.NONE, internet::addAtRandom);
+        internet.block((to, from) -> to == b && from.equals(a.router().address()));
+        internet.pass(TimeUnit.MINUTES.toNanos(1));
+        List<NodeId> relays = a.reach().relays();
+        assertEquals(2, relays.size());
+        assertAnnouncesFor(30, relays);
+
+        internet.block((_, _) -> false);
+        for (int minutes = 0; minutes < 16 && a.isRelayed(b); minutes++) {
+            assertAnnouncesFor(1, relays);
+        }
+        assertAnnouncesFor(8, relays);
+        internet.pass(TimeUnit.MINUTES.toNanos(3));
+        assertAnnouncesFor(30, List.of());
+        assertTrue(isDirect());
+    }
+
+    @Test
+    void aNodeBehindNatKeepsItsRelaysWhileAllPathsAreDirect() {
+        start(SimulatedNat.PORT_RESTRICTED, internet::addAtRandom);
+        internet.pass(TimeUnit.MINUTES.toNanos(1));
+        assertTrue(isDirect());
+        assertEquals(2, a.reach().relays().size());
+        assertAnnouncesFor(30, a.reach().relays());
+    }
+
+    private void assertAnnouncesFor(int minutes, List<NodeId> relays) {
+        for (long ticks = TimeUnit.MINUTES.toNanos(minutes) / TICK_NANOS; ticks > 0; ticks--) {
+            internet.pass(TICK_NANOS);
+            assertEquals(relays, a.reach().relays());
+        }
     }
 
     /// Counters are read once a second, so the time depends on when the block begins.
