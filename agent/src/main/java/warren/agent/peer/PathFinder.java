@@ -253,6 +253,11 @@ final class PathFinder {
         return requests.probeAnswered(peer, reply, nowNanos);
     }
 
+    /// Takes [PathClock#lagNanos].
+    void clockLags(long lagNanos) {
+        relays.clockLags(lagNanos);
+    }
+
     /// Sends the probes that are due, and returns when to call again.
     long run(long nowNanos) {
         for (Map.Entry<NodeId, Endpoint> due : relays.dueProbes(nowNanos).entrySet()) {

@@ -29,6 +29,7 @@ import warren.agent.map.NetworkMap;
 import warren.agent.map.PathSnapshot;
 import warren.agent.tunnel.DevicePeers;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireguardKeys;
@@ -43,6 +44,8 @@ import warren.net.PrivateKey;
 
 /// The thread `paths`, which owns all peer state. The reconciler hands it the map and the tunnel's
 /// counters, and reads back a [PathSnapshot]. Public methods may be called from any thread.
+///
+/// Times that go to the finder, the prober and the peers are readings of the [PathClock].
 public final class PathLoop {
     private static final Logger LOG = System.getLogger(PathLoop.class.getName());
 
@@ -60,6 +63,7 @@ public final class PathLoop {
     private final AtomicReference<@Nullable Topology> nextTopology = new AtomicReference<>();
 
     // Owned by the loop.
+    private final PathClock clock;
     private final Prober prober;
     private final Echoes echoes;
     private final PathFinder finder;
@@ -94,15 +98,16 @@ public final class PathLoop {
         this.relays = relayMbit > 0;
         this.onChange = onChange;
         this.names = new EndpointNames(onChange);
-        this.prober = new Prober(host.instant(), host.nanoTime());
+        this.clock = new PathClock(host::nanoTime);
+        this.prober = new Prober(host.instant(), clock.nowNanos(), clock::probeSent);
         this.echoes = new Echoes(host, cluster, agents);
-        this.finder = new PathFinder(prober, echoes, this::testEntryPoint, host.nanoTime());
-        this.sweep = new DeadPeerSweep(prober, finder::peer, host.nanoTime());
+        this.finder = new PathFinder(prober, echoes, this::testEntryPoint, clock.nowNanos());
+        this.sweep = new DeadPeerSweep(prober, finder::peer, clock.nowNanos());
         this.signs = signs;
         this.webSockets = webSockets;
         this.registrar = new RelayRegistrar(host, relayDirectory, relayMbit);
         this.notices = notices;
-        this.schedule = new FinderSchedule(host.nanoTime());
+        this.schedule = new FinderSchedule(clock.nowNanos());
     }
 
     public void start() throws IOException {
@@ -203,13 +208,13 @@ public final class PathLoop {
     private void observe(Map<NodeId, PeerState> states, @Nullable PrivateKey key) {
         Topology topology = nextTopology.getAndSet(null);
         if (topology != null) {
-            finder.updateTopology(topology, host.nanoTime());
+            finder.updateTopology(topology, clock.nowNanos());
         }
         if (key != null) {
-            prober.updateKeys(finder.peers(), states, key, host.nanoTime());
+            prober.updateKeys(finder.peers(), states, key, clock.nowNanos());
             key.destroy();
         }
-        finder.observe(states, host.instant(), host.nanoTime());
+        finder.observe(states, host.instant(), clock.nowNanos());
         publishContacts();
         if (key != null) { // a new device has no peers yet, and the relay must keep its members
             sessionsChanged();
@@ -244,7 +249,7 @@ public final class PathLoop {
     public void applied(NetworkMap map, NodeRecord own) {
         loop.offer(
                 () -> {
-                    finder.applied(map.paths(), host.nanoTime());
+                    finder.applied(map.paths(), clock.nowNanos());
                     sweep.update(own.id(), map.tunnelPeers());
                     notices.update(own, map.tunnelPeers(), prober.socket()::send, host.nanoTime());
                     sessionsChanged();
@@ -350,26 +355,29 @@ public final class PathLoop {
             server.receive(from, received);
             loop.dueBy(registrar.check(host.nanoTime())); // its process may have to start
         } else if (probe.seen() != null) {
-            session.answered(probe, host.nanoTime());
-            loop.dueBy(session.dueNanos());
+            session.answered(probe, clock.nowNanos());
+            loop.dueBy(clock.toHostNanos(session.dueNanos()));
+            if (!from.address().equals(NodeAddress.of(cluster, peer.id()))) {
+                clock.probeAnswered(peer.id(), probe.counter());
+            }
             if (!peer.endpoints().alive()) {
                 signs.probeAnswered().accept(peer.id());
             }
-            if (finder.answered(peer, probe, from, host.nanoTime())) {
+            if (finder.answered(peer, probe, from, clock.nowNanos())) {
                 findSoon();
             }
         } else if (session.isNew(probe)) {
-            int length = PathFinder.replyLength(peer, probe.size(), host.nanoTime());
+            int length = PathFinder.replyLength(peer, probe.size(), clock.nowNanos());
             Probe reply = new Probe(length, probe.counter(), from);
             prober.socket().send(from, Prober.seal(reply, session, disguised));
-            if (!disguised && finder.probedBy(peer, from, probe.size(), host.nanoTime())) {
+            if (!disguised && finder.probedBy(peer, from, probe.size(), clock.nowNanos())) {
                 findSoon();
             }
         }
     }
 
     private void echoed(long number, List<IpAddress> addresses) {
-        if (finder.echoed(number, addresses, host.nanoTime())) {
+        if (finder.echoed(number, addresses, clock.nowNanos())) {
             findSoon();
         }
     }
@@ -377,35 +385,42 @@ public final class PathLoop {
     private void testEntryPoint(NodeId id, boolean rejoin) {
         Loop.Task passed =
                 () -> {
-                    finder.entryPointPassed(id, host.nanoTime());
+                    finder.entryPointPassed(id, clock.nowNanos());
                     findSoon();
                 };
         webSockets.test(id, rejoin, () -> loop.offer(passed));
     }
 
     private void findSoon() {
-        schedule.request(host.nanoTime());
-        loop.dueBy(schedule.dueNanos());
+        schedule.request(clock.nowNanos());
+        loop.dueBy(clock.toHostNanos(schedule.dueNanos()));
     }
 
-    private long onTimer(long nowNanos) {
+    /// Runs what follows the [PathClock], and returns the host's time at which to call again.
+    private long discoverPaths() {
+        clock.adjust();
+        long nowNanos = clock.nowNanos();
         if (schedule.dueNanos() - nowNanos <= 0) {
+            finder.clockLags(clock.lagNanos());
             schedule.ran(finder.run(nowNanos), finder.peers().size(), nowNanos);
             publish();
         }
         long next = prober.measure(finder.peers(), this::findSoon, nowNanos);
-        next = Deadlines.earlier(next, registrar.check(nowNanos));
+        return clock.toHostNanos(sweep.run(nowNanos, Deadlines.earlier(next, schedule.dueNanos())));
+    }
+
+    private long onTimer(long nowNanos) {
+        long next = Deadlines.earlier(discoverPaths(), registrar.check(nowNanos));
         WebSockets.Needs needs = finder.webSockets();
         if (needs != null) {
             next = Deadlines.earlier(next, webSockets.update(needs, nowNanos));
         }
-        next = Deadlines.earlier(next, notices.send(prober.socket()::send, nowNanos));
-        return sweep.run(nowNanos, Deadlines.earlier(next, schedule.dueNanos()));
+        return Deadlines.earlier(next, notices.send(prober.socket()::send, nowNanos));
     }
 
     private void publish() {
         boolean wasAlerted = alerted;
-        alerted = finder.isAlerted(host.nanoTime());
+        alerted = finder.isAlerted(clock.nowNanos());
         PathSnapshot before = snapshot;
         snapshot = finder.snapshot(); // even if it is equal, so that the next comparison is cheap
         if (!snapshot.equals(before) || (alerted && !wasAlerted)) {

@@ -23,6 +23,7 @@ final class PeerHealth {
     }
 
     private final PeerPath path;
+    private final CheckPace pace;
 
     private TunnelHealth health = TunnelHealth.PRESUMED;
     private @Nullable TunnelCheck check;
@@ -50,6 +51,7 @@ final class PeerHealth {
 
     PeerHealth(PeerPath path, long nowNanos) {
         this.path = path;
+        this.pace = new CheckPace(nowNanos);
         this.endedNanos = nowNanos;
     }
 
@@ -66,6 +68,15 @@ final class PeerHealth {
     /// The running check; null if there is none.
     @Nullable TunnelCheck check() {
         return check;
+    }
+
+    CheckPace pace() {
+        return pace;
+    }
+
+    /// Whether the running check has to wait, because the path or this node is congested.
+    boolean isHeldBack(long nowNanos) {
+        return check != null && pace.isRoundDue() && pace.isCongested(nowNanos);
     }
 
     /// Whether the running check is about to blame the path.
@@ -145,11 +156,12 @@ final class PeerHealth {
 
     void start() {
         check = new TunnelCheck(onTrial, health == TunnelHealth.LOSSY, answersPings);
+        pace.restart();
         sentAtStart = path.activity().sentBytes();
         receivedAtStart = path.activity().receivedBytes();
     }
 
-    private boolean isCongested() {
+    private boolean carriesBulkTraffic() {
         long sent = path.activity().sentBytes() - sentAtStart;
         return sent + path.activity().receivedBytes() - receivedAtStart > CONGESTED_BYTES;
     }
@@ -161,7 +173,7 @@ final class PeerHealth {
     }
 
     void failed(TunnelHealth reason, long nowNanos) {
-        if (!onTrial && reason == TunnelHealth.LOSSY && isCongested()) {
+        if (!onTrial && reason == TunnelHealth.LOSSY && carriesBulkTraffic()) {
             passed(nowNanos);
             return;
         }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
@@ -54,6 +55,7 @@ final class Prober implements PathFinder.Outbox {
     record Received(Peer peer, ProbeSession session, Probe probe) {}
 
     private final X25519 curve = new X25519();
+    private final LongConsumer onSent;
     private final Map<Long, Peer> byTag = new HashMap<>();
     private volatile @Nullable ProbeSocket socket;
     private volatile boolean busy;
@@ -64,7 +66,9 @@ final class Prober implements PathFinder.Outbox {
 
     private long turnNanos;
 
-    Prober(Instant now, long nowNanos) {
+    /// @param onSent takes the counter of each request
+    Prober(Instant now, long nowNanos, LongConsumer onSent) {
+        this.onSent = onSent;
         this.turnNanos = nowNanos;
         this.counter = now.toEpochMilli();
     }
@@ -170,6 +174,7 @@ final class Prober implements PathFinder.Outbox {
         }
         Probe probe = new Probe(length, counter, null);
         socket().send(to, seal(probe, session, DisguisedProbe.hasLength(length)), hops);
+        onSent.accept(counter);
         return counter++;
     }
 
@@ -200,6 +205,9 @@ final class Prober implements PathFinder.Outbox {
             if (session == null || !session.isMeasuring(nowNanos) || !isMeasurable(peer)) {
                 continue;
             }
+            if (peer.health().isHeldBack(nowNanos)) {
+                continue; // MTU probes would add to the congestion, and mistake it for a small MTU
+            }
             if (rounds == BURST) {
                 return nowNanos + GAP_NANOS;
             }
@@ -207,7 +215,10 @@ final class Prober implements PathFinder.Outbox {
             List<Probe> requests = session.requests(counter, nowNanos, pause);
             counter += requests.size();
             rounds += requests.isEmpty() ? 0 : 1;
-            requests.forEach(it -> socket().send(session.endpoint(), it.seal(session.key())));
+            for (Probe request : requests) {
+                socket().send(session.endpoint(), request.seal(session.key()));
+                onSent.accept(request.counter());
+            }
             int mtu = session.mtu();
             boolean changed = session.takeMtuChange();
             IpAddress to = session.endpoint().address();

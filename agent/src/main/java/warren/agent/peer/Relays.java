@@ -53,6 +53,7 @@ final class Relays {
     }
 
     private final Map<NodeId, Entry> entries = new HashMap<>();
+    private long lagNanos;
 
     /// Sets the relays to register with.
     ///
@@ -97,6 +98,17 @@ final class Relays {
             entry.unanswered = TRIES + 1;
             entry.dueNanos = nowNanos;
         }
+    }
+
+    /// Takes [PathClock#lagNanos]. NAT mappings and registrations expire in real time, so the lag
+    /// must not delay a refresh.
+    void clockLags(long totalNanos) {
+        for (Entry entry : entries.values()) {
+            if (entry.unanswered == 0 && !entry.busy) {
+                entry.dueNanos -= totalNanos - lagNanos;
+            }
+        }
+        lagNanos = totalNanos;
     }
 
     /// Returns the relays to probe now.

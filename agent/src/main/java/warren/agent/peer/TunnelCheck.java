@@ -63,6 +63,10 @@ final class TunnelCheck {
         boolean isLate() {
             return number > 1;
         }
+
+        int packets() {
+            return large + (diagnoses() ? 2 : 0);
+        }
     }
 
     private final boolean trial;
@@ -89,9 +93,16 @@ final class TunnelCheck {
         this.doubtful = trial || lossy;
     }
 
-    Round next() {
+    /// The round that [#next] would begin.
+    Round peek() {
         boolean burst = trial || best == Reply.LARGE || (round == 1 && expectsPingReply);
-        return new Round(round++, burst ? BURST : 1);
+        return new Round(round, burst ? BURST : 1);
+    }
+
+    Round next() {
+        Round next = peek();
+        round++;
+        return next;
     }
 
     /// Discards the replies so far, because they say nothing about a new endpoint.
@@ -146,6 +157,11 @@ final class TunnelCheck {
             }
         }
         return 2 * replies < requests;
+    }
+
+    /// Whether some requests are answered and others like them are not, as under congestion.
+    boolean showsLoss() {
+        return (best == Reply.LARGE && round > bestSinceRound) || isSporadic();
     }
 
     /// Whether the peer's kernel has answered a ping during this check.

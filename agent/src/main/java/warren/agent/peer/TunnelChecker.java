@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import warren.agent.host.Deadlines;
 import warren.agent.kernel.HostNetwork;
@@ -12,6 +13,7 @@ import warren.agent.map.TunnelHealth;
 import warren.agent.peer.TunnelCheck.Reply;
 import warren.agent.peer.TunnelCheck.Round;
 import warren.cluster.probe.Probe;
+import warren.net.limit.TokenBucket;
 
 /// Runs the [TunnelCheck]s of all peers, within limits that do not depend on the cluster's size.
 /// Confined to the `paths` loop.
@@ -28,16 +30,24 @@ final class TunnelChecker {
     /// Trials and entry points are exempt, because other traffic waits for their results.
     private static final int MAX_RUNNING = 32;
 
+    /// With this many congested paths, the cause is probably near this node.
+    private static final int CONGESTED_PEERS = 3;
+
     /// How long an alert, sent or received, keeps [#isAlerted] true.
     private static final long ALERT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// The same for a trial that has passed, and waits for the next observation of the tunnel.
     private static final long OBSERVATION_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Request(Peer peer, TunnelCheck check, Round round, Reply reply) {}
+    private record Request(
+            Peer peer, TunnelCheck check, Round round, Reply reply, long sentNanos) {}
 
     private final PathRequests requests;
     private final Runnable onTrouble;
+
+    /// The packets of all checks while this node is congested: enough to find heavy loss on a few
+    /// paths, and then five a second. See [CheckPace].
+    private final TokenBucket budget = new TokenBucket(800, TimeUnit.MILLISECONDS.toNanos(200));
 
     private long roundNanos;
     private long idleNanos;
@@ -60,14 +70,21 @@ final class TunnelChecker {
             return;
         }
         start(peers, nowNanos);
-        working = false;
+        List<Peer> running = new ArrayList<>();
+        int congested = 0;
         for (Peer peer : peers) {
-            TunnelCheck check = peer.health().check();
-            if (check != null && peer.path().pending() == null) {
-                working = true;
-                roundNanos = nowNanos + TunnelCheck.ROUND_NANOS;
-                advance(peer, check, nowNanos);
+            congested += peer.health().pace().isCongested(nowNanos) ? 1 : 0;
+            if (peer.health().check() != null && peer.path().pending() == null) {
+                running.add(peer);
             }
+        }
+        working = !running.isEmpty();
+        roundNanos = working ? nowNanos + TunnelCheck.ROUND_NANOS : roundNanos;
+        // Checks take turns while the budget does not cover them all.
+        running.sort(
+                Comparator.comparingLong(it -> it.health().pace().lastRoundNanos() - nowNanos));
+        for (Peer peer : running) {
+            advance(peer, congested >= CONGESTED_PEERS, nowNanos);
         }
     }
 
@@ -111,18 +128,39 @@ final class TunnelChecker {
                         && nowNanos - peer.health().endedNanos() >= pauseNanos);
     }
 
-    private void advance(Peer peer, TunnelCheck check, long nowNanos) {
+    /// @param congested whether this node is congested
+    private void advance(Peer peer, boolean congested, long nowNanos) {
+        TunnelCheck check = Objects.requireNonNull(peer.health().check());
+        if (!peer.health().pace().tick(check, nowNanos)) {
+            return;
+        }
         TunnelHealth failure = check.failure();
         if (failure != null) {
             peer.health().failed(failure, nowNanos);
-            return;
+        } else if (takeBudget(peer, check.peek(), congested, nowNanos)) {
+            sendRound(peer, check, nowNanos);
         }
+    }
+
+    /// A trial is short, and interrupts traffic for as long as it runs. The first ping to a peer
+    /// without signs of congestion is free too, because its reply usually ends the check.
+    private boolean takeBudget(Peer peer, Round round, boolean congested, long nowNanos) {
+        CheckPace pace = peer.health().pace();
+        if (peer.path().isOnTrial() || (!round.diagnoses() && !pace.isCongested(nowNanos))) {
+            return true;
+        }
+        boolean shares = congested && !peer.endpoints().entryPoint();
+        return pace.maySend(nowNanos) && (!shares || budget.take(round.packets(), nowNanos));
+    }
+
+    private void sendRound(Peer peer, TunnelCheck check, long nowNanos) {
         if (check.suspicion() == TunnelHealth.SMALL_ONLY) {
             peer.narrowRelay();
         }
         Round round = check.next();
+        peer.health().pace().sent(round, nowNanos);
         for (int i = 0; i < round.large(); i++) {
-            echo(new Request(peer, check, round, Reply.LARGE), peer.usefulSize());
+            echo(new Request(peer, check, round, Reply.LARGE, nowNanos), peer.usefulSize());
         }
         if (!round.diagnoses()) {
             if (peer.hasNarrowRelay()) {
@@ -137,8 +175,8 @@ final class TunnelChecker {
             }
             return;
         }
-        echo(new Request(peer, check, round, Reply.SMALL), 0);
-        Request probe = new Request(peer, check, round, Reply.PROBE);
+        echo(new Request(peer, check, round, Reply.SMALL, nowNanos), 0);
+        Request probe = new Request(peer, check, round, Reply.PROBE, nowNanos);
         requests.probeCurrent(
                 peer,
                 round.isLate() ? ProbeLengths.ALERT : Probe.LENGTH,
@@ -179,6 +217,7 @@ final class TunnelChecker {
     /// Returns whether the check has passed.
     private boolean answered(Request request, long nowNanos) {
         PeerHealth health = request.peer.health();
+        health.pace().replied(nowNanos - request.sentNanos);
         health.update(request.peer.endpoints().alive(), nowNanos);
         if (!request.check.equals(health.check())) {
             return false;

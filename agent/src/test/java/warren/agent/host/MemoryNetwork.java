@@ -42,6 +42,8 @@ public final class MemoryNetwork {
     private final Map<IpAddress, MemoryHost> hosts = new HashMap<>();
     private final Map<NodeRecord, Boolean> verified = new HashMap<>();
     private BiPredicate<MemoryHost, MemoryHost> connected = (_, _) -> true;
+    private BiPredicate<MemoryHost, MemoryHost> congested = (_, _) -> false;
+    private @Nullable Bottleneck bottleneck;
     private int mtu = 1500;
     private @Nullable MemoryHost vxlanBlocked;
     private @Nullable MemoryInternet internet;
@@ -81,6 +83,20 @@ public final class MemoryNetwork {
     /// Sets which machines can reach each other.
     public void connect(BiPredicate<MemoryHost, MemoryHost> rule) {
         connected = rule;
+    }
+
+    /// Sends the tunnel packets and probes between some machines of the LAN through one queue.
+    public void congest(Bottleneck queue, BiPredicate<MemoryHost, MemoryHost> rule) {
+        bottleneck = queue;
+        congested = rule;
+    }
+
+    private void transmit(MemoryHost from, MemoryHost to, Runnable arrival) {
+        if (congested.test(from, to)) {
+            bottleneck.send(arrival);
+        } else {
+            time.at(time.now() + DELAY_NANOS, arrival);
+        }
     }
 
     /// Sets the path MTU between the machines, without changing the MTU of their links.
@@ -136,8 +152,9 @@ public final class MemoryNetwork {
         if (target != null) {
             PublicKey sender = key(from);
             from.tunnel().count(key(target), 0, bytes + HEADERS);
-            time.at(
-                    time.now() + DELAY_NANOS,
+            transmit(
+                    from,
+                    target,
                     () -> {
                         if (target.tunnel().lastHandshake(sender) != null && passes(bytes)) {
                             target.tunnel().count(sender, bytes + HEADERS, 0);
@@ -180,7 +197,7 @@ public final class MemoryNetwork {
                 && payload.length + PROBE_HEADERS <= mtu) {
             int port = relay ? RelayOptions.PORT : from.tunnel().listenPort();
             Endpoint source = Endpoint.of(from.address(), port);
-            time.at(time.now() + DELAY_NANOS, () -> target.receiveProbe(source, atRelay, payload));
+            transmit(from, target, () -> target.receiveProbe(source, atRelay, payload));
         }
     }
 

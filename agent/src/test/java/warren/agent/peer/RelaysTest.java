@@ -56,6 +56,18 @@ class RelaysTest {
     }
 
     @Test
+    void aSlowClockDoesNotDelayARefresh() {
+        relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
+        relays.dueProbes(0).keySet().forEach(relay -> relays.answered(relay, 0));
+        long second = TimeUnit.SECONDS.toNanos(1);
+
+        relays.clockLags(18 * second);
+        assertEquals(Map.of(), relays.dueProbes(6 * second));
+        relays.clockLags(21 * second);
+        assertEquals(BOTH, relays.dueProbes(7 * second));
+    }
+
+    @Test
     void bothEndsComputeTheSameOrder() {
         relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
         minute(0, BOTH.keySet());

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import java.util.concurrent.TimeUnit;
+import warren.net.limit.TokenBucket;
+
+/// Congestion control for the [TunnelCheck]s of one peer. Pure: time is a parameter.
+///
+/// A check that gets no timely reply sends up to twenty packets a second. On an overloaded link or
+/// host, those packets can sustain the overload after its cause has gone. So late replies lengthen
+/// the rounds, and late or sporadic replies put the checks on a budget. A filter or an outage
+/// causes neither kind of reply, and is found at full speed.
+final class CheckPace {
+    private static final int MAX_SLOWDOWN = 16;
+
+    /// The slowdown for a round trip of more than a second, which distance alone rarely causes.
+    private static final int CONGESTED_SLOWDOWN = 4;
+
+    /// How long the path counts as congested after the last sign of congestion.
+    private static final long CONGESTED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /// Enough to find heavy loss on two endpoints, and then one packet a second.
+    private final TokenBucket budget = new TokenBucket(400, TimeUnit.SECONDS.toNanos(1));
+
+    /// The length of a round, in multiples of [TunnelCheck#ROUND_NANOS].
+    private int slowdown = 1;
+
+    private int ticks;
+    private boolean answered;
+    private long lastRoundNanos;
+    private long congestedUntilNanos;
+
+    CheckPace(long nowNanos) {
+        this.lastRoundNanos = nowNanos;
+        this.congestedUntilNanos = nowNanos;
+    }
+
+    /// Notes any reply, even to a check that has ended. Only the latest reply counts, so a stall
+    /// that is over, such as a wait for a handshake, leaves no trace.
+    void replied(long roundTripNanos) {
+        long needed = Math.ceilDiv(roundTripNanos * 3 / 2, TunnelCheck.ROUND_NANOS);
+        slowdown = Math.clamp(needed, 1, MAX_SLOWDOWN);
+        answered = true;
+    }
+
+    /// Makes the first round of a new check due.
+    void restart() {
+        ticks = MAX_SLOWDOWN;
+        answered = true;
+    }
+
+    /// Returns whether the current round is over. Call it every [TunnelCheck#ROUND_NANOS].
+    boolean tick(TunnelCheck check, long nowNanos) {
+        ticks = Math.min(ticks + 1, MAX_SLOWDOWN);
+        if (!isRoundDue()) {
+            return false;
+        }
+        if (check.showsLoss() || slowdown >= CONGESTED_SLOWDOWN) {
+            congestedUntilNanos = nowNanos + CONGESTED_NANOS;
+        }
+        return true;
+    }
+
+    boolean isCongested(long nowNanos) {
+        return congestedUntilNanos - nowNanos > 0;
+    }
+
+    boolean isRoundDue() {
+        return ticks >= slowdown;
+    }
+
+    /// Whether the budget allows another round.
+    boolean maySend(long nowNanos) {
+        return !isCongested(nowNanos) || budget.take(0, nowNanos);
+    }
+
+    void sent(TunnelCheck.Round round, long nowNanos) {
+        if (isCongested(nowNanos)) {
+            boolean _ = budget.take(round.packets(), nowNanos);
+        }
+        if (!answered) { // the peer may now be unreachable instead of slow
+            slowdown = Math.ceilDiv(slowdown, 2);
+        }
+        ticks = 0;
+        answered = false;
+        lastRoundNanos = nowNanos;
+    }
+
+    long lastRoundNanos() {
+        return lastRoundNanos;
+    }
+}

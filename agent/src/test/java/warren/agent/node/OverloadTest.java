@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.host.Bottleneck;
+import warren.agent.host.MemoryHost;
+import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
+
+/// Other traffic overloads the network for a while. The agents' reaction to the lost and late
+/// packets must not keep it overloaded afterwards. An idle node sends two packets a second.
+@ExtendWith(FastCurves.class)
+class OverloadTest {
+    private static final int NODES = 16;
+    private static final Duration FLOOD = Duration.ofSeconds(40);
+    private static final Duration RECOVERY = Duration.ofMinutes(3);
+
+    private final long seed = Long.getLong("warren.seed", 1);
+
+    @AutoClose private Agents agents;
+
+    @BeforeEach
+    void start(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
+        agents = new Agents(directory, seed);
+        agents.init("n0");
+        for (int i = 1; i < NODES; i++) {
+            agents.join("n" + i, agents.any());
+        }
+        agents.pass(Duration.ofSeconds(20));
+    }
+
+    /// A short buffer turns the overload into loss, and a long one into delay.
+    @ParameterizedTest
+    @ValueSource(ints = {300, 3000})
+    void aCongestedLinkToOneNodeRecovers(int bufferMillis) throws IOException {
+        MemoryHost node = agents.any().host();
+        assertRecovers(60, bufferMillis, (_, to) -> to == node);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {1000, 5000})
+    void anOverloadedMachineThatRunsAllNodesRecovers(int bufferMillis) throws IOException {
+        assertRecovers(NODES * 70, bufferMillis, (_, _) -> true);
+    }
+
+    private void assertRecovers(
+            int packetsPerSecond, int bufferMillis, BiPredicate<MemoryHost, MemoryHost> affected)
+            throws IOException {
+        var queue =
+                new Bottleneck(agents.network(), packetsPerSecond, Duration.ofMillis(bufferMillis));
+        agents.network().congest(queue, affected);
+        queue.flood(FLOOD);
+        agents.pass(FLOOD.plus(RECOVERY));
+
+        long _ = queue.takePacketCount();
+        agents.pass(Duration.ofSeconds(20));
+        long rate = queue.takePacketCount() / 20;
+
+        assertTrue(rate < packetsPerSecond / 4, "seed " + seed + ": " + rate + " packets a second");
+        for (Agent agent : agents.all()) {
+            assertEquals(Set.of("alive"), Set.copyOf(agent.peerStates().values()), "seed " + seed);
+        }
+    }
+}
