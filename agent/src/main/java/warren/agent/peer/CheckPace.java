@@ -2,6 +2,8 @@
 package warren.agent.peer;
 
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.peer.TunnelCheck.Round;
 import warren.net.limit.TokenBucket;
 
 /// Congestion control for the [TunnelCheck]s of one peer. Pure: time is a parameter.
@@ -16,8 +18,8 @@ final class CheckPace {
     /// The slowdown for a round trip of more than a second, which distance alone rarely causes.
     private static final int CONGESTED_SLOWDOWN = 4;
 
-    /// How long the path counts as congested after the last sign of congestion.
-    private static final long CONGESTED_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /// How long a late reply or a sign of loss counts.
+    private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /// Enough to find heavy loss on two endpoints, and then one packet a second.
     private final TokenBucket budget = new TokenBucket(400, TimeUnit.SECONDS.toNanos(1));
@@ -28,11 +30,13 @@ final class CheckPace {
     private int ticks;
     private boolean answered;
     private long lastRoundNanos;
-    private long congestedUntilNanos;
+    private long lossyUntilNanos;
+    private long lateUntilNanos;
 
     CheckPace(long nowNanos) {
         this.lastRoundNanos = nowNanos;
-        this.congestedUntilNanos = nowNanos;
+        this.lossyUntilNanos = nowNanos;
+        this.lateUntilNanos = nowNanos;
     }
 
     /// Notes any reply, even to a check that has ended. Only the latest reply counts, so a stall
@@ -44,7 +48,10 @@ final class CheckPace {
     }
 
     /// Makes the first round of a new check due.
-    void restart() {
+    void restart(long nowNanos) {
+        if (nowNanos - lastRoundNanos >= MEMORY_NANOS) {
+            slowdown = 1;
+        }
         ticks = MAX_SLOWDOWN;
         answered = true;
     }
@@ -55,26 +62,39 @@ final class CheckPace {
         if (!isRoundDue()) {
             return false;
         }
-        if (check.showsLoss() || slowdown >= CONGESTED_SLOWDOWN) {
-            congestedUntilNanos = nowNanos + CONGESTED_NANOS;
+        if (check.showsLoss()) {
+            lossyUntilNanos = nowNanos + MEMORY_NANOS;
+        }
+        if (slowdown >= CONGESTED_SLOWDOWN) {
+            lateUntilNanos = nowNanos + MEMORY_NANOS;
         }
         return true;
     }
 
     boolean isCongested(long nowNanos) {
-        return congestedUntilNanos - nowNanos > 0;
+        return lossyUntilNanos - nowNanos > 0 || isLate(nowNanos);
+    }
+
+    private boolean isLate(long nowNanos) {
+        return lateUntilNanos - nowNanos > 0;
     }
 
     boolean isRoundDue() {
         return ticks >= slowdown;
     }
 
-    /// Whether the budget allows another round.
-    boolean maySend(long nowNanos) {
-        return !isCongested(nowNanos) || budget.take(0, nowNanos);
+    /// The next round within this peer's budget; null if the check has to wait. On a path that is
+    /// lossy but not late, a check without a budget waits only while large packets pass. Otherwise
+    /// it continues without bursts, so that a fault on that path is still found in time.
+    @Nullable Round affordableRound(TunnelCheck check, long nowNanos) {
+        if (!isCongested(nowNanos) || budget.take(0, nowNanos)) {
+            return check.plan();
+        }
+        boolean waits = check.hasFreshLargeReply() || isLate(nowNanos);
+        return waits ? null : check.plan().withoutBurst();
     }
 
-    void sent(TunnelCheck.Round round, long nowNanos) {
+    void sent(Round round, long nowNanos) {
         if (isCongested(nowNanos)) {
             boolean _ = budget.take(round.packets(), nowNanos);
         }

@@ -6,8 +6,10 @@ import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import warren.agent.host.Deadlines;
 import warren.cluster.node.BoundedMap;
 import warren.cluster.node.NodeId;
+import warren.net.limit.TokenBucket;
 
 /// The clock of path discovery, which runs slower while this node is overloaded. Confined to the
 /// `paths` loop.
@@ -20,7 +22,7 @@ import warren.cluster.node.NodeId;
 final class PathClock {
     private static final Logger LOG = System.getLogger(PathClock.class.getName());
 
-    /// The clock slows down by the number of times that this fits into the median round trip.
+    /// The slowdown is the median round trip divided by this. A geostationary link stays below 2.
     private static final long ROUND_TRIP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private static final int MAX_SLOWDOWN = 8;
@@ -29,6 +31,9 @@ final class PathClock {
     private static final int MIN_PEERS = 3;
 
     private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final long WAKE_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private record Sample(long roundTripNanos, long atNanos) {}
 
@@ -40,6 +45,7 @@ final class PathClock {
     /// The latest reply of each of the peers that answered last.
     private final Map<NodeId, Sample> samples = BoundedMap.byAge(8);
 
+    private final TokenBucket logLines = new TokenBucket(1, LOG_PAUSE_NANOS);
     private int slowdown = 1;
 
     // The readings of the host's clock and of this clock when the slowdown last changed.
@@ -63,6 +69,15 @@ final class PathClock {
     /// When the host's clock reaches a reading of this clock, unless the slowdown changes.
     long toHostNanos(long nanos) {
         return hostBaseNanos + (nanos - baseNanos) * slowdown;
+    }
+
+    /// Like [#toHostNanos], but at most a second away while this clock is slow, so that the owner
+    /// can follow [#lagNanos] and call [#adjust].
+    long wakeUpNanos(long nanos) {
+        long dueNanos = toHostNanos(nanos);
+        return slowdown == 1
+                ? dueNanos
+                : Deadlines.earlier(dueNanos, host.getAsLong() + WAKE_UP_NANOS);
     }
 
     /// How far this clock has fallen behind the host's.
@@ -93,17 +108,17 @@ final class PathClock {
         if (next == slowdown) {
             return;
         }
-        if (slowdown == 1) {
-            LOG.log(Level.INFO, "probe replies are late, slowing down path discovery");
-        } else if (next == 1) {
-            LOG.log(Level.INFO, "path discovery is back to full speed");
+        if (slowdown == 1 && logLines.take(hostNanos)) {
+            LOG.log(
+                    Level.INFO,
+                    "this host or its uplink is overloaded, slowing down path discovery");
         }
         baseNanos = readingAt(hostNanos);
         hostBaseNanos = hostNanos;
         slowdown = next;
     }
 
-    /// The longest round trip that half of the peers reach, and at least [#MIN_PEERS] of them.
+    /// The median, or the third longest round trip if that is shorter; 0 with fewer samples.
     private long typicalRoundTripNanos() {
         int count = samples.size();
         if (count < MIN_PEERS) {

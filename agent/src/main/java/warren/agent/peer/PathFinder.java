@@ -253,9 +253,10 @@ final class PathFinder {
         return requests.probeAnswered(peer, reply, nowNanos);
     }
 
-    /// Takes [PathClock#lagNanos].
-    void clockLags(long lagNanos) {
+    /// Takes [PathClock#lagNanos], and returns whether to call [#run] now.
+    boolean clockLags(long lagNanos, long nowNanos) {
         relays.clockLags(lagNanos);
+        return relays.dueNanos(nowNanos) - nowNanos <= 0;
     }
 
     /// Sends the probes that are due, and returns when to call again.

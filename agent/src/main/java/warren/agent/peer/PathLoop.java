@@ -400,13 +400,15 @@ public final class PathLoop {
     private long discoverPaths() {
         clock.adjust();
         long nowNanos = clock.nowNanos();
+        if (finder.clockLags(clock.lagNanos(), nowNanos)) {
+            schedule.request(nowNanos);
+        }
         if (schedule.dueNanos() - nowNanos <= 0) {
-            finder.clockLags(clock.lagNanos());
             schedule.ran(finder.run(nowNanos), finder.peers().size(), nowNanos);
             publish();
         }
         long next = prober.measure(finder.peers(), this::findSoon, nowNanos);
-        return clock.toHostNanos(sweep.run(nowNanos, Deadlines.earlier(next, schedule.dueNanos())));
+        return clock.wakeUpNanos(sweep.run(nowNanos, Deadlines.earlier(next, schedule.dueNanos())));
     }
 
     private long onTimer(long nowNanos) {

@@ -154,9 +154,9 @@ final class PeerHealth {
         requested |= !path.works() || health == TunnelHealth.SILENT;
     }
 
-    void start() {
+    void start(long nowNanos) {
         check = new TunnelCheck(onTrial, health == TunnelHealth.LOSSY, answersPings);
-        pace.restart();
+        pace.restart(nowNanos);
         sentAtStart = path.activity().sentBytes();
         receivedAtStart = path.activity().receivedBytes();
     }

@@ -29,8 +29,7 @@ final class RelaySelector {
     private static final int SEARCHED = 4;
 
     /// How long a node without NAT keeps its relays after the last use. A peer's reboot is enough
-    /// to
-    /// make it select relays, and each of those runs a process for as long as it has clients.
+    /// to make it select relays, and each relay runs a process for as long as it has clients.
     private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Relays relays;
@@ -71,8 +70,8 @@ final class RelaySelector {
         return withdrawalNanos.isPresent() && withdrawalNanos.getAsLong() - nowNanos <= 0;
     }
 
-    /// Withdraws relays that have been unused for long. One of them must reply, because this node
-    /// could otherwise be behind a NAT that no reachable member sees.
+    /// Withdraws relays that have been unused for long. While none of them replies, they are kept:
+    /// only members outside a NAT can tell this node that it is behind one.
     private void withdrawIfUnused(long nowNanos) {
         if (announced.stream().noneMatch(relays::isUsable)
                 || peers.values().stream().anyMatch(RelaySelector::needsRelay)) {
@@ -89,7 +88,8 @@ final class RelaySelector {
     private static boolean needsRelay(Peer peer) {
         Summary path = peer.summary();
         boolean running = peer.endpoints().alive() || path.health() == TunnelHealth.WITHOUT_AGENT;
-        boolean indirect = path.kind() != null && !path.kind().isDirectUdp();
+        PathKind kind = path.kind();
+        boolean indirect = kind != null && !kind.isDirectUdp() && kind != PathKind.WEBSOCKET_CLIENT;
         return path.outside() != null || path.cutOff() || (running && indirect);
     }
 

@@ -104,7 +104,7 @@ final class Relays {
     /// must not delay a refresh.
     void clockLags(long totalNanos) {
         for (Entry entry : entries.values()) {
-            if (entry.unanswered == 0 && !entry.busy) {
+            if ((entry.unanswered == 0 && !entry.busy) || entry.unanswered > TRIES) {
                 entry.dueNanos -= totalNanos - lagNanos;
             }
         }

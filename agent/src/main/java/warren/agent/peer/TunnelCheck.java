@@ -64,6 +64,10 @@ final class TunnelCheck {
             return number > 1;
         }
 
+        Round withoutBurst() {
+            return new Round(number, 1);
+        }
+
         int packets() {
             return large + (diagnoses() ? 2 : 0);
         }
@@ -77,6 +81,7 @@ final class TunnelCheck {
     private int round;
     private int firstValidRound;
     private int lastReplyRound;
+    private int largeReplyRound = -1;
     private Reply best = Reply.NONE;
     private int bestSinceRound;
     private int bestReplies;
@@ -93,16 +98,27 @@ final class TunnelCheck {
         this.doubtful = trial || lossy;
     }
 
-    /// The round that [#next] would begin.
-    Round peek() {
+    /// The round that is to be sent next.
+    Round plan() {
         boolean burst = trial || best == Reply.LARGE || (round == 1 && expectsPingReply);
         return new Round(round, burst ? BURST : 1);
     }
 
-    Round next() {
-        Round next = peek();
+    /// Notes that the planned round was sent, possibly without its burst.
+    void roundSent() {
         round++;
-        return next;
+    }
+
+    /// Returns the planned round, which the caller sends.
+    Round next() {
+        Round planned = plan();
+        roundSent();
+        return planned;
+    }
+
+    /// Whether a large request was answered since the last round began.
+    boolean hasFreshLargeReply() {
+        return largeReplyRound == round;
     }
 
     /// Discards the replies so far, because they say nothing about a new endpoint.
@@ -127,6 +143,7 @@ final class TunnelCheck {
             return false;
         }
         lastReplyRound = round;
+        largeReplyRound = reply == Reply.LARGE ? round : largeReplyRound;
         if (reply.compareTo(best) > 0) {
             best = reply;
             bestSinceRound = round;

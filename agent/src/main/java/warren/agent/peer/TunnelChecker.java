@@ -13,7 +13,6 @@ import warren.agent.map.TunnelHealth;
 import warren.agent.peer.TunnelCheck.Reply;
 import warren.agent.peer.TunnelCheck.Round;
 import warren.cluster.probe.Probe;
-import warren.net.limit.TokenBucket;
 
 /// Runs the [TunnelCheck]s of all peers, within limits that do not depend on the cluster's size.
 /// Confined to the `paths` loop.
@@ -27,11 +26,9 @@ final class TunnelChecker {
     /// All idle peers together get one check in this time.
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// Trials and entry points are exempt, because other traffic waits for their results.
+    /// Trials and entry points are exempt, because other traffic waits for their results. A check
+    /// that waits for its budget does not count.
     private static final int MAX_RUNNING = 32;
-
-    /// With this many congested paths, the cause is probably near this node.
-    private static final int CONGESTED_PEERS = 3;
 
     /// How long an alert, sent or received, keeps [#isAlerted] true.
     private static final long ALERT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -44,10 +41,7 @@ final class TunnelChecker {
 
     private final PathRequests requests;
     private final Runnable onTrouble;
-
-    /// The packets of all checks while this node is congested: enough to find heavy loss on a few
-    /// paths, and then five a second. See [CheckPace].
-    private final TokenBucket budget = new TokenBucket(800, TimeUnit.MILLISECONDS.toNanos(200));
+    private final CheckBudget budget = new CheckBudget();
 
     private long roundNanos;
     private long idleNanos;
@@ -71,21 +65,16 @@ final class TunnelChecker {
         }
         start(peers, nowNanos);
         List<Peer> running = new ArrayList<>();
-        int congested = 0;
         for (Peer peer : peers) {
-            congested += peer.health().pace().isCongested(nowNanos) ? 1 : 0;
             if (peer.health().check() != null && peer.path().pending() == null) {
                 running.add(peer);
             }
         }
         working = !running.isEmpty();
         roundNanos = working ? nowNanos + TunnelCheck.ROUND_NANOS : roundNanos;
-        // Checks take turns while the budget does not cover them all.
-        running.sort(
-                Comparator.comparingLong(it -> it.health().pace().lastRoundNanos() - nowNanos));
-        for (Peer peer : running) {
-            advance(peer, congested >= CONGESTED_PEERS, nowNanos);
-        }
+        budget.update(peers, nowNanos);
+        running.sort(CheckBudget.order(nowNanos));
+        running.forEach(peer -> advance(peer, nowNanos));
     }
 
     private void start(Collection<Peer> peers, long nowNanos) {
@@ -96,7 +85,7 @@ final class TunnelChecker {
             PeerHealth.Need need = peer.checkNeed(nowNanos);
             regular += need == PeerHealth.Need.REGULAR ? 1 : 0;
             if (peer.health().check() != null) {
-                running++;
+                running += peer.health().isHeldBack(nowNanos) ? 0 : 1;
             } else if (need != PeerHealth.Need.NONE) {
                 waiting.add(peer);
             }
@@ -111,7 +100,7 @@ final class TunnelChecker {
             int limit = peer.endpoints().alive() ? MAX_RUNNING : MAX_RUNNING / 2;
             if ((exempt || running < limit)
                     && takeTurn(peer, exempt ? PAUSE_NANOS : pauseNanos, nowNanos)) {
-                peer.health().start();
+                peer.health().start(nowNanos);
                 running++;
             }
         }
@@ -128,8 +117,9 @@ final class TunnelChecker {
                         && nowNanos - peer.health().endedNanos() >= pauseNanos);
     }
 
-    /// @param congested whether this node is congested
-    private void advance(Peer peer, boolean congested, long nowNanos) {
+    /// A trial may interrupt traffic for as long as it runs, so it waits for no budget. Its rounds
+    /// do follow late replies, or it would always fail on a congested path.
+    private void advance(Peer peer, long nowNanos) {
         TunnelCheck check = Objects.requireNonNull(peer.health().check());
         if (!peer.health().pace().tick(check, nowNanos)) {
             return;
@@ -137,27 +127,19 @@ final class TunnelChecker {
         TunnelHealth failure = check.failure();
         if (failure != null) {
             peer.health().failed(failure, nowNanos);
-        } else if (takeBudget(peer, check.peek(), congested, nowNanos)) {
-            sendRound(peer, check, nowNanos);
+            return;
+        }
+        Round round = peer.path().isOnTrial() ? check.plan() : budget.take(peer, check, nowNanos);
+        if (round != null) {
+            send(peer, check, round, nowNanos);
         }
     }
 
-    /// A trial is short, and interrupts traffic for as long as it runs. The first ping to a peer
-    /// without signs of congestion is free too, because its reply usually ends the check.
-    private boolean takeBudget(Peer peer, Round round, boolean congested, long nowNanos) {
-        CheckPace pace = peer.health().pace();
-        if (peer.path().isOnTrial() || (!round.diagnoses() && !pace.isCongested(nowNanos))) {
-            return true;
-        }
-        boolean shares = congested && !peer.endpoints().entryPoint();
-        return pace.maySend(nowNanos) && (!shares || budget.take(round.packets(), nowNanos));
-    }
-
-    private void sendRound(Peer peer, TunnelCheck check, long nowNanos) {
+    private void send(Peer peer, TunnelCheck check, Round round, long nowNanos) {
         if (check.suspicion() == TunnelHealth.SMALL_ONLY) {
             peer.narrowRelay();
         }
-        Round round = check.next();
+        check.roundSent();
         peer.health().pace().sent(round, nowNanos);
         for (int i = 0; i < round.large(); i++) {
             echo(new Request(peer, check, round, Reply.LARGE, nowNanos), peer.usefulSize());

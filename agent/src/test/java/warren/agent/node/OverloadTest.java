@@ -7,11 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,7 +53,7 @@ class OverloadTest {
     @ValueSource(ints = {300, 3000})
     void aCongestedLinkToOneNodeRecovers(int bufferMillis) throws IOException {
         MemoryHost node = agents.any().host();
-        assertRecovers(60, bufferMillis, (_, to) -> to == node);
+        assertRecovers(35, bufferMillis, (_, to) -> to == node);
     }
 
     @Tag("long")
@@ -56,6 +61,27 @@ class OverloadTest {
     @ValueSource(ints = {1000, 5000})
     void anOverloadedMachineThatRunsAllNodesRecovers(int bufferMillis) throws IOException {
         assertRecovers(NODES * 70, bufferMillis, (_, _) -> true);
+    }
+
+    @Test
+    void lateRepliesSlowDownPathDiscovery() {
+        List<String> messages = new ArrayList<>();
+        Logger clock = Logger.getLogger("warren.agent.peer.PathClock");
+        clock.setLevel(Level.INFO);
+        clock.setFilter(line -> !messages.add(line.getMessage()));
+        try {
+            var queue = new Bottleneck(agents.network(), NODES * 70, Duration.ofSeconds(1));
+            agents.network().congest(queue, (_, _) -> true);
+            agents.pass(Duration.ofSeconds(10));
+            assertEquals(List.of(), messages, "seed " + seed);
+
+            queue.flood(Duration.ofSeconds(15));
+            agents.pass(Duration.ofSeconds(15));
+            assertTrue(messages.stream().anyMatch(it -> it.contains("slowing")), "seed " + seed);
+        } finally {
+            clock.setFilter(null);
+            clock.setLevel(null);
+        }
     }
 
     private void assertRecovers(

@@ -26,8 +26,9 @@ class CheckPaceTest {
         long startNanos = nowNanos;
         do {
             nowNanos += TunnelCheck.ROUND_NANOS;
-        } while (!pace.tick(check, nowNanos) || !pace.maySend(nowNanos));
-        round = check.next();
+        } while (!pace.tick(check, nowNanos) || pace.affordableRound(check, nowNanos) == null);
+        round = pace.affordableRound(check, nowNanos);
+        check.roundSent();
         pace.sent(round, nowNanos);
         return TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
     }
@@ -89,5 +90,39 @@ class CheckPaceTest {
         }
         assertEquals(1000L * round.packets(), millis);
         assertFalse(pace.isCongested(nowNanos + TimeUnit.SECONDS.toNanos(30)));
+    }
+
+    @Test
+    void withoutABudgetAFilterIsFoundAtFullSpeedWithoutBursts() {
+        for (int i = 0; i < 100; i++) {
+            awaitRound();
+            reply(Reply.LARGE, 10);
+        }
+        awaitRound();
+        for (int i = 0; i < 12; i++) {
+            assertEquals(500, awaitRound());
+            assertEquals(1, round.large());
+        }
+    }
+
+    @Test
+    void withoutABudgetALatePathWaitsEvenIfNothingIsAnswered() {
+        for (int i = 0; i < 200; i++) {
+            awaitRound();
+            reply(Reply.LARGE, 1100);
+        }
+        awaitRound();
+        assertEquals(10_000, awaitRound());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 3000", "30, 500"})
+    void theNextCheckForgetsAnOldDelay(int pauseSeconds, long length) {
+        awaitRound();
+        pace.replied(TimeUnit.SECONDS.toNanos(2));
+        nowNanos += TimeUnit.SECONDS.toNanos(pauseSeconds);
+        pace.restart(nowNanos);
+        assertEquals(500, awaitRound());
+        assertEquals(length, awaitRound());
     }
 }

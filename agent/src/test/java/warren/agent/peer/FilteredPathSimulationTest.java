@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -303,6 +304,32 @@ class FilteredPathSimulationTest {
         for (int second = 0; second < 600; second++) {
             pass(1);
             assertFalse(filtered.describe(hub).health().isFailure(), describe(hub));
+        }
+    }
+
+    /// The loss exhausts the budget of the path's checks.
+    @Test
+    void aFilterOnALossyPathIsFoundWithin30Seconds() {
+        hub = internet.add(SimulatedNat.NONE);
+        member = internet.add(SimulatedNat.NONE);
+        filtered = internet.add(SimulatedNat.NONE);
+        filtered.sendLargePackets();
+        filtered.talkTo(member);
+        member.talkTo(filtered);
+        IpAddress relay = hub.router().address();
+        IntFunction<SimulatedInternet.Filter> lossy =
+                largest ->
+                        (from, to, _, size) ->
+                                !from.equals(relay)
+                                        && !to.equals(relay)
+                                        && (size > largest || random.nextInt(100) < 22);
+        internet.filter(lossy.apply(1500));
+        pass(900);
+
+        internet.filter(lossy.apply(540));
+        for (int second = 0; !filtered.path(member).isIndirect(); second++) {
+            assertTrue(second < 30, describe(member));
+            pass(1);
         }
     }
 

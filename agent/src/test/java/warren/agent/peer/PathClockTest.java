@@ -88,6 +88,7 @@ class PathClockTest {
         long startNanos = clock.nowNanos();
         answerLate();
         assertEquals(4, slowdown());
+        assertEquals(hostNanos + SECOND, clock.wakeUpNanos(startNanos + 60 * SECOND));
         hostNanos += 16 * SECOND;
         assertEquals(4 * SECOND, clock.nowNanos() - startNanos);
 

@@ -29,7 +29,7 @@ class PeerHealthTest {
     void startACheck() {
         received(0);
         health.update(true, 0);
-        health.start();
+        health.start(0);
     }
 
     private void received(long bytes) {
@@ -63,7 +63,7 @@ class PeerHealthTest {
     void onlySilenceOnTheDirectPathOutdatesAFilter(PathKind next, TunnelHealth expected) {
         health.failed(TunnelHealth.FILTERED, 0);
         kind = next;
-        health.start();
+        health.start(0);
         health.failed(TunnelHealth.SILENT, 0);
         assertEquals(expected, health.health());
     }
@@ -83,7 +83,7 @@ class PeerHealthTest {
         received(100);
         assertEquals(PeerHealth.Need.NOW, health.need(false, 0));
 
-        health.start();
+        health.start(0);
         received(200);
         health.failed(TunnelHealth.SILENT, 0);
         received(300);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,6 +105,27 @@ class RelaySelectorTest {
 
         List<Long> asked = relays.dueProbes(0).keySet().stream().map(NodeId::low).sorted().toList();
         assertEquals(expected, asked.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anUnusedRelayIsWithdrawnOnlyIfItRepliesAndIsNotAdoptedAgain(boolean replies) {
+        RelayEndpoints endpoints = new RelayEndpoints();
+        NavigableMap<NodeId, Peer> peers =
+                peers(List.of(Topologies.member(PEER, List.of(), List.of())), endpoints);
+        Relays relays = new Relays();
+        relays.want(Set.of(PEER), Map.of(PEER, Endpoint.of(IpAddress.v4(1), 51822)), Set.of(), 0);
+        if (replies) {
+            relays.answered(PEER, 0);
+        }
+        RelaySelector selector = new RelaySelector(relays, endpoints, peers);
+        selector.adopt(List.of(PEER));
+
+        selector.select(SELF, 0);
+        selector.select(SELF, TimeUnit.MINUTES.toNanos(10));
+        assertEquals(replies ? List.of() : List.of(PEER), selector.announced());
+        selector.adopt(List.of(PEER));
+        assertEquals(replies ? List.of() : List.of(PEER), selector.announced());
     }
 
     private static NavigableMap<NodeId, Peer> peers(
