@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.host.Bottleneck;
 import warren.agent.host.MemoryHost;
@@ -50,10 +51,11 @@ class OverloadTest {
 
     /// A short buffer turns the overload into loss, and a long one into delay.
     @ParameterizedTest
-    @ValueSource(ints = {300, 3000})
-    void aCongestedLinkToOneNodeRecovers(int bufferMillis) throws IOException {
+    @CsvSource({"35, 300", "60, 3000"})
+    void aCongestedLinkToOneNodeRecovers(int packetsPerSecond, int bufferMillis)
+            throws IOException {
         MemoryHost node = agents.any().host();
-        assertRecovers(35, bufferMillis, (_, to) -> to == node);
+        assertRecovers(packetsPerSecond, bufferMillis, (_, to) -> to == node);
     }
 
     @Tag("long")

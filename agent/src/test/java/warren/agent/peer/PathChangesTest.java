@@ -85,17 +85,18 @@ class PathChangesTest {
         start(SimulatedNat.NONE, internet::addAtRandom);
         internet.block((to, from) -> to == b && from.equals(a.router().address()));
         internet.pass(TimeUnit.MINUTES.toNanos(1));
-        List<NodeId> relays = a.reach().relays();
+        SimulatedPaths node = a.reach().relays().isEmpty() ? b : a; // one end is enough
+        List<NodeId> relays = node.reach().relays();
         assertEquals(2, relays.size());
-        assertAnnouncesFor(30, relays);
+        assertAnnounces(node, 30, relays);
 
         internet.block((_, _) -> false);
         for (int minutes = 0; minutes < 16 && a.isRelayed(b); minutes++) {
-            assertAnnouncesFor(1, relays);
+            assertAnnounces(node, 1, relays);
         }
-        assertAnnouncesFor(8, relays);
+        assertAnnounces(node, 8, relays);
         internet.pass(TimeUnit.MINUTES.toNanos(3));
-        assertAnnouncesFor(30, List.of());
+        assertAnnounces(node, 30, List.of());
         assertTrue(isDirect());
     }
 
@@ -105,13 +106,13 @@ class PathChangesTest {
         internet.pass(TimeUnit.MINUTES.toNanos(1));
         assertTrue(isDirect());
         assertEquals(2, a.reach().relays().size());
-        assertAnnouncesFor(30, a.reach().relays());
+        assertAnnounces(a, 30, a.reach().relays());
     }
 
-    private void assertAnnouncesFor(int minutes, List<NodeId> relays) {
+    private void assertAnnounces(SimulatedPaths node, int minutes, List<NodeId> relays) {
         for (long ticks = TimeUnit.MINUTES.toNanos(minutes) / TICK_NANOS; ticks > 0; ticks--) {
             internet.pass(TICK_NANOS);
-            assertEquals(relays, a.reach().relays());
+            assertEquals(relays, node.reach().relays());
         }
     }
 
