@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -168,8 +169,10 @@ final class JoinListener implements Closeable {
                 JoinResponder responder = handler.responder()) {
             responder.limit(newest -> limiter.hear(source, newest, System.nanoTime()));
             new Exchange(socket, responder, source, deadlineNanos).run();
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             logFailure(source, e.getMessage());
+        } catch (UncheckedIOException e) {
+            logFailure(source, Objects.requireNonNull(e.getCause()).getMessage());
         } finally {
             pending.remove(socket);
             connections.remove(socket);
