@@ -9,7 +9,7 @@ root=${root:?}
 bench_nodes() {
     local count=${2:-50} test=()
     if [[ $1 == nodes ]]; then
-        say "$count nodes: about $((count / 2 + 5)) minutes on two cores, and $((count / 5 + 1)) GB of memory"
+        say "$count nodes: about $((count * 2 / 3 + 2)) minutes on two cores, and $((count / 5 + 1)) GB of memory"
         test=(-Dtest=ManyNodesBenchmark -Dwarren.nodes="$count" -Dwarren.cut=120)
     elif [[ $1 == monitoring ]]; then
         need_browser
