@@ -3,12 +3,9 @@ package warren.agent.peer;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import warren.agent.host.Deadlines;
-import warren.cluster.node.BoundedMap;
-import warren.cluster.node.NodeId;
 import warren.net.limit.TokenBucket;
 
 /// The clock of path discovery, which runs slower while this node is overloaded. Confined to the
@@ -27,24 +24,10 @@ final class PathClock {
 
     private static final int MAX_SLOWDOWN = 8;
 
-    /// Fewer slow peers say nothing about this node.
-    private static final int MIN_PEERS = 3;
-
-    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(15);
-
     private static final long WAKE_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private record Sample(long roundTripNanos, long atNanos) {}
-
     private final LongSupplier host;
-
-    /// When the recent probes were sent, by counter.
-    private final Map<Long, Long> sentNanos = BoundedMap.byAge(1024);
-
-    /// The latest reply of each of the peers that answered last.
-    private final Map<NodeId, Sample> samples = BoundedMap.byAge(8);
-
     private final TokenBucket logLines = new TokenBucket(1, LOG_PAUSE_NANOS);
     private int slowdown = 1;
 
@@ -86,25 +69,10 @@ final class PathClock {
         return hostNanos - readingAt(hostNanos);
     }
 
-    void probeSent(long counter) {
-        sentNanos.put(counter, host.getAsLong());
-    }
-
-    /// Notes a reply that has arrived outside the tunnel, where no handshake can delay it.
-    void probeAnswered(NodeId peer, long counter) {
-        Long sent = sentNanos.remove(counter);
-        if (sent != null) {
-            long hostNanos = host.getAsLong();
-            samples.remove(peer);
-            samples.put(peer, new Sample(hostNanos - sent, hostNanos));
-        }
-    }
-
-    /// Adapts the slowdown to the recent replies.
-    void adjust() {
+    /// Adapts the slowdown to [RoundTrips#typicalNanos].
+    void adjust(long roundTripNanos) {
         long hostNanos = host.getAsLong();
-        samples.values().removeIf(it -> hostNanos - it.atNanos > SAMPLE_NANOS);
-        int next = Math.clamp(typicalRoundTripNanos() / ROUND_TRIP_NANOS, 1, MAX_SLOWDOWN);
+        int next = Math.clamp(roundTripNanos / ROUND_TRIP_NANOS, 1, MAX_SLOWDOWN);
         if (next == slowdown) {
             return;
         }
@@ -116,16 +84,5 @@ final class PathClock {
         baseNanos = readingAt(hostNanos);
         hostBaseNanos = hostNanos;
         slowdown = next;
-    }
-
-    /// The median, or the third longest round trip if that is shorter; 0 with fewer samples.
-    private long typicalRoundTripNanos() {
-        int count = samples.size();
-        if (count < MIN_PEERS) {
-            return 0;
-        }
-        long[] sorted =
-                samples.values().stream().mapToLong(Sample::roundTripNanos).sorted().toArray();
-        return sorted[Math.min(count - MIN_PEERS, count / 2)];
     }
 }

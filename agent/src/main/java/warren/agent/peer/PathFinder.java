@@ -191,7 +191,7 @@ final class PathFinder {
     boolean ignores(Peer peer, Endpoint from) {
         return peer.path().kind() == PathKind.WEBSOCKET_RELAY
                 && !peer.health().health().isFailure()
-                && !from.address().equals(inside(peer))
+                && !isInsideTunnel(peer, from)
                 && peer.kind(from.withoutSource()) == PathKind.FAR
                 && entryPoints.isUdpFiltered();
     }
@@ -234,9 +234,14 @@ final class PathFinder {
         if (!peer.kind(from.withoutSource()).isDirectUdp()) {
             return false;
         }
-        return from.address().equals(inside(peer))
+        return isInsideTunnel(peer, from)
                 ? peer.path().called(nowNanos)
                 : peer.path().probedFrom(from.withoutSource(), nowNanos);
+    }
+
+    /// Whether a probe from this endpoint came through the tunnel.
+    boolean isInsideTunnel(Peer peer, Endpoint from) {
+        return from.address().equals(inside(peer));
     }
 
     private IpAddress inside(Peer peer) {
@@ -255,8 +260,7 @@ final class PathFinder {
 
     /// Takes [PathClock#lagNanos], and returns whether to call [#run] now.
     boolean clockLags(long lagNanos, long nowNanos) {
-        relays.clockLags(lagNanos);
-        return relays.dueNanos(nowNanos) - nowNanos <= 0;
+        return relays.clockLags(lagNanos) && relays.dueNanos(nowNanos) - nowNanos <= 0;
     }
 
     /// Sends the probes that are due, and returns when to call again.

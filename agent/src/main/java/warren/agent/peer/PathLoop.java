@@ -29,7 +29,6 @@ import warren.agent.map.NetworkMap;
 import warren.agent.map.PathSnapshot;
 import warren.agent.tunnel.DevicePeers;
 import warren.cluster.node.ClusterId;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireguardKeys;
@@ -64,6 +63,7 @@ public final class PathLoop {
 
     // Owned by the loop.
     private final PathClock clock;
+    private final RoundTrips roundTrips;
     private final Prober prober;
     private final Echoes echoes;
     private final PathFinder finder;
@@ -99,7 +99,8 @@ public final class PathLoop {
         this.onChange = onChange;
         this.names = new EndpointNames(onChange);
         this.clock = new PathClock(host::nanoTime);
-        this.prober = new Prober(host.instant(), clock.nowNanos(), clock::probeSent);
+        this.roundTrips = new RoundTrips(host::nanoTime);
+        this.prober = new Prober(host.instant(), clock.nowNanos(), roundTrips::probeSent);
         this.echoes = new Echoes(host, cluster, agents);
         this.finder = new PathFinder(prober, echoes, this::testEntryPoint, clock.nowNanos());
         this.sweep = new DeadPeerSweep(prober, finder::peer, clock.nowNanos());
@@ -357,8 +358,8 @@ public final class PathLoop {
         } else if (probe.seen() != null) {
             session.answered(probe, clock.nowNanos());
             loop.dueBy(clock.toHostNanos(session.dueNanos()));
-            if (!from.address().equals(NodeAddress.of(cluster, peer.id()))) {
-                clock.probeAnswered(peer.id(), probe.counter());
+            if (!finder.isInsideTunnel(peer, from)) {
+                roundTrips.probeAnswered(peer.id(), probe.counter());
             }
             if (!peer.endpoints().alive()) {
                 signs.probeAnswered().accept(peer.id());
@@ -398,7 +399,7 @@ public final class PathLoop {
 
     /// Runs what follows the [PathClock], and returns the host's time at which to call again.
     private long discoverPaths() {
-        clock.adjust();
+        clock.adjust(roundTrips.typicalNanos());
         long nowNanos = clock.nowNanos();
         if (finder.clockLags(clock.lagNanos(), nowNanos)) {
             schedule.request(nowNanos);

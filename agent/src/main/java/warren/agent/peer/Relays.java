@@ -101,14 +101,18 @@ final class Relays {
     }
 
     /// Takes [PathClock#lagNanos]. NAT mappings and registrations expire in real time, so the lag
-    /// must not delay a refresh.
-    void clockLags(long totalNanos) {
+    /// must not delay a refresh. Returns whether the lag has changed.
+    boolean clockLags(long totalNanos) {
+        if (totalNanos == lagNanos) {
+            return false;
+        }
         for (Entry entry : entries.values()) {
             if ((entry.unanswered == 0 && !entry.busy) || entry.unanswered > TRIES) {
                 entry.dueNanos -= totalNanos - lagNanos;
             }
         }
         lagNanos = totalNanos;
+        return true;
     }
 
     /// Returns the relays to probe now.

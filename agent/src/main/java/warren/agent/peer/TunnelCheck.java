@@ -109,13 +109,6 @@ final class TunnelCheck {
         round++;
     }
 
-    /// Returns the planned round, which the caller sends.
-    Round next() {
-        Round planned = plan();
-        roundSent();
-        return planned;
-    }
-
     /// Whether a large request was answered since the last round began.
     boolean hasFreshLargeReply() {
         return largeReplyRound == round;

@@ -71,7 +71,10 @@ final class TunnelChecker {
             }
         }
         working = !running.isEmpty();
-        roundNanos = working ? nowNanos + TunnelCheck.ROUND_NANOS : roundNanos;
+        if (!working) {
+            return;
+        }
+        roundNanos = nowNanos + TunnelCheck.ROUND_NANOS;
         budget.update(peers, nowNanos);
         running.sort(CheckBudget.order(nowNanos));
         running.forEach(peer -> advance(peer, nowNanos));

@@ -209,7 +209,8 @@ final class VxlanPath {
             close(failure, nowNanos);
             return;
         }
-        Round round = running.next();
+        Round round = running.plan();
+        running.roundSent();
         IpAddress address = pinged.isEmpty() ? null : pinged.get(round.number() % pinged.size());
         for (int i = 0; i < round.large(); i++) {
             if (address == null) {

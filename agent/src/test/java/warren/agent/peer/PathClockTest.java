@@ -16,14 +16,15 @@ class PathClockTest {
     private long hostNanos = Long.MAX_VALUE - 5 * SECOND;
 
     private final PathClock clock = new PathClock(() -> hostNanos);
+    private final RoundTrips roundTrips = new RoundTrips(() -> hostNanos);
     private long counter;
 
     private void answer(int peer, long millis) {
         long nowNanos = hostNanos;
         hostNanos -= TimeUnit.MILLISECONDS.toNanos(millis);
-        clock.probeSent(++counter);
+        roundTrips.probeSent(++counter);
         hostNanos = nowNanos;
-        clock.probeAnswered(new NodeId(0, peer), counter);
+        roundTrips.probeAnswered(new NodeId(0, peer), counter);
     }
 
     private void answerLate() {
@@ -34,7 +35,7 @@ class PathClockTest {
 
     /// How many seconds of the host one second of the clock takes.
     private long slowdown() {
-        clock.adjust();
+        clock.adjust(roundTrips.typicalNanos());
         return (clock.toHostNanos(clock.nowNanos() + SECOND) - hostNanos) / SECOND;
     }
 
@@ -70,7 +71,7 @@ class PathClockTest {
         answer(0, 10);
         hostNanos += 5 * SECOND;
         for (int peer = 0; peer < 3; peer++) {
-            clock.probeAnswered(new NodeId(0, peer), counter);
+            roundTrips.probeAnswered(new NodeId(0, peer), counter);
         }
         assertEquals(1, slowdown());
     }

@@ -15,6 +15,12 @@ import warren.agent.map.TunnelHealth;
 import warren.agent.peer.TunnelCheck.Reply;
 
 class TunnelCheckTest {
+    private static TunnelCheck.Round send(TunnelCheck check) {
+        TunnelCheck.Round round = check.plan();
+        check.roundSent();
+        return round;
+    }
+
     @ParameterizedTest
     @CsvSource({"NONE, SILENT", "PROBE, FILTERED", "SMALL, SMALL_ONLY", "LARGE, LOSSY"})
     void theBestReplyNamesTheFaultAfterAHandshakeCouldBeRepeated(
@@ -22,7 +28,7 @@ class TunnelCheckTest {
         TunnelCheck check = new TunnelCheck(false, true, true);
         int rounds = 0;
         for (; check.failure() == null && rounds < 20; rounds++) {
-            TunnelCheck.Round round = check.next();
+            TunnelCheck.Round round = send(check);
             assertFalse(reply != Reply.NONE && check.answered(round, reply));
         }
         assertEquals(expected, check.failure());
@@ -34,7 +40,7 @@ class TunnelCheckTest {
         TunnelCheck check = new TunnelCheck(false, false, true);
         for (int i = 0; i < 16; i++) {
             assertFalse(check.isOverdue());
-            assertFalse(check.answered(check.next(), i < 8 ? Reply.PROBE : Reply.SMALL));
+            assertFalse(check.answered(send(check), i < 8 ? Reply.PROBE : Reply.SMALL));
         }
         assertNull(check.failure());
         assertTrue(check.isOverdue());
@@ -49,7 +55,7 @@ class TunnelCheckTest {
             TunnelCheck check = new TunnelCheck(trial, false, true);
             boolean passed = false;
             while (!passed && check.failure() == null) {
-                TunnelCheck.Round round = check.next();
+                TunnelCheck.Round round = send(check);
                 for (int sent = 0; sent < round.large(); sent++) {
                     passed |= random.nextDouble() < delivered && check.answered(round, Reply.LARGE);
                 }
@@ -76,7 +82,7 @@ class TunnelCheckTest {
     void onlyRegularRepliesPointToAFilter(Reply reply, int everyNthRound, TunnelHealth expected) {
         TunnelCheck check = new TunnelCheck(false, false, true);
         while (check.failure() == null) {
-            TunnelCheck.Round round = check.next();
+            TunnelCheck.Round round = send(check);
             assertFalse(round.number() % everyNthRound == 0 && check.answered(round, reply));
         }
         assertEquals(expected, check.failure());
@@ -85,20 +91,20 @@ class TunnelCheckTest {
     @Test
     void aTrialNeedsSevenRepliesInOneRound() {
         TunnelCheck check = new TunnelCheck(true, false, true);
-        TunnelCheck.Round round = check.next();
+        TunnelCheck.Round round = send(check);
         assertEquals(8, round.large());
         for (int i = 0; i < 6; i++) {
             assertFalse(check.answered(round, Reply.LARGE));
         }
-        assertFalse(check.answered(check.next(), Reply.LARGE));
+        assertFalse(check.answered(send(check), Reply.LARGE));
         assertTrue(check.answered(round, Reply.LARGE));
     }
 
     @Test
     void aPeerThatDropsPingsNeedsNoBurst() {
         TunnelCheck check = new TunnelCheck(false, false, false);
-        check.next();
-        TunnelCheck.Round toAgent = check.next();
+        send(check);
+        TunnelCheck.Round toAgent = send(check);
         assertEquals(1, toAgent.large());
         assertTrue(check.answered(toAgent, Reply.LARGE));
         assertFalse(check.wasPingAnswered());
@@ -107,9 +113,9 @@ class TunnelCheckTest {
     @Test
     void aReplyByTheFormerEndpointProvesNothing() {
         TunnelCheck check = new TunnelCheck(false, false, false);
-        TunnelCheck.Round former = check.next();
+        TunnelCheck.Round former = send(check);
         check.endpointChanged();
         assertFalse(check.answered(former, Reply.LARGE));
-        assertTrue(check.answered(check.next(), Reply.LARGE));
+        assertTrue(check.answered(send(check), Reply.LARGE));
     }
 }
