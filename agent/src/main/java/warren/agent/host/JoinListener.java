@@ -76,7 +76,10 @@ final class JoinListener implements Closeable {
     }
 
     static JoinListener start(int port, JoinHandler handler) throws IOException {
-        ServerSocket server = bind(port);
+        return start(bind(port), handler);
+    }
+
+    static JoinListener start(ServerSocket server, JoinHandler handler) {
         JoinListener listener = new JoinListener(server, handler);
         Thread.ofVirtual().name("join-accept").start(listener::accept);
         Thread.ofVirtual().name("join-reap").start(listener::reap);

@@ -38,6 +38,15 @@ class CheckPaceTest {
         pace.replied(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
+    /// Answers one large request of each round, and then sends a round that gets no reply.
+    private void spendBudget(long roundTripMillis) {
+        for (int i = 0; i < 200; i++) {
+            awaitRound();
+            reply(Reply.LARGE, roundTripMillis);
+        }
+        awaitRound();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "0, 500, false",
@@ -94,11 +103,7 @@ class CheckPaceTest {
 
     @Test
     void withoutABudgetAFilterIsFoundAtFullSpeedWithoutBursts() {
-        for (int i = 0; i < 100; i++) {
-            awaitRound();
-            reply(Reply.LARGE, 10);
-        }
-        awaitRound();
+        spendBudget(10);
         for (int i = 0; i < 12; i++) {
             assertEquals(500, awaitRound());
             assertEquals(1, round.large());
@@ -107,11 +112,7 @@ class CheckPaceTest {
 
     @Test
     void withoutABudgetALatePathWaitsEvenIfNothingIsAnswered() {
-        for (int i = 0; i < 200; i++) {
-            awaitRound();
-            reply(Reply.LARGE, 1100);
-        }
-        awaitRound();
+        spendBudget(1100);
         assertEquals(10_000, awaitRound());
     }
 

@@ -307,9 +307,10 @@ class FilteredPathSimulationTest {
         }
     }
 
-    /// The loss exhausts the budget of the path's checks.
-    @Test
-    void aFilterOnALossyPathIsFoundWithin30Seconds() {
+    /// The loss exhausts the budget of the path's checks, but not at every moment.
+    @ParameterizedTest
+    @ValueSource(ints = {300, 420, 540, 660, 780, 900})
+    void aFilterOnALossyPathIsFoundWithin30Seconds(int lossySeconds) {
         hub = internet.add(SimulatedNat.NONE);
         member = internet.add(SimulatedNat.NONE);
         filtered = internet.add(SimulatedNat.NONE);
@@ -324,7 +325,7 @@ class FilteredPathSimulationTest {
                                         && !to.equals(relay)
                                         && (size > largest || random.nextInt(100) < 22);
         internet.filter(lossy.apply(1500));
-        pass(900);
+        pass(lossySeconds);
 
         internet.filter(lossy.apply(540));
         for (int second = 0; !filtered.path(member).isIndirect(); second++) {

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.host.ProbeSocket;
+import warren.cluster.node.NodeId;
+import warren.cluster.probe.ProbeKey;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+import warren.net.PrivateKey;
+import warren.net.PublicKey;
+import warren.wireguard.X25519;
+
+class ProberTest {
+    private static final Endpoint AT = Endpoint.of(IpAddress.v4(2), 51820);
+    private static final PrivateKey KEY = new PrivateKey(new byte[32]);
+    private static final PublicKey PUBLIC = new X25519().publicKey(KEY);
+
+    @ParameterizedTest
+    @CsvSource({"10, true", "2000, false"})
+    void mtuProbesPauseWhileTheCheckOfACongestedPathWaits(long roundTripMillis, boolean probes) {
+        PeerEndpoints member = Topologies.member(new NodeId(0, 2), List.of(AT), List.of());
+        Topology topology =
+                Topologies.of(new NodeId(0, 1), IpAddress.v4(1), List.of(), List.of(member));
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), 0);
+        ProbeSession session = new ProbeSession(PUBLIC, ProbeKey.derive(KEY, PUBLIC, PUBLIC), 0);
+        session.observe(AT, 1_000_000, false, topology.underlay(), 0);
+        peer.setSession(session);
+        peer.health().start(0);
+        peer.health().pace().replied(TimeUnit.MILLISECONDS.toNanos(roundTripMillis));
+        boolean _ = peer.health().pace().tick(peer.health().check(), 0);
+
+        List<Long> sent = new ArrayList<>();
+        Prober prober = new Prober(Instant.EPOCH, 0, sent::add);
+        prober.start(new Discarding());
+        long _ = prober.measure(List.of(peer), () -> {}, 0);
+
+        assertEquals(probes, !sent.isEmpty());
+    }
+
+    private static final class Discarding implements ProbeSocket {
+        @Override
+        public int port() {
+            return 0;
+        }
+
+        @Override
+        public void send(Endpoint to, byte[] payload, int hops) {}
+
+        @Override
+        public void fragment(IpAddress to, int mtu) {}
+
+        @Override
+        public void close() {}
+    }
+}
