@@ -80,6 +80,21 @@ public final class WarrenNode {
         startAgent();
     }
 
+    /// Like [#upgrade], but also waits until the agent has replaced the tunnel's process. That
+    /// happens seconds later, and deletes the containers' routes for a moment. Release 3e15212 has
+    /// no build ID, and keeps any tunnel.
+    public void upgradeWithTunnel(String newLauncher) {
+        upgrade(newLauncher);
+        String replaced = "! test -e \"$1\" || grep -qFf \"$1\" /run/warren/tunnel.build";
+        String buildFile = newLauncher.replaceFirst("bin/warren$", "build");
+        Await.until(
+                "the tunnel runs the agent's build",
+                Await.TIMEOUT,
+                () -> machine.run("sh", "-c", replaced, "sh", buildFile).exit() == 0,
+                this::log);
+        ask(ControlClient::peers); // waits until that pass has restored the routes
+    }
+
     public Running agent() {
         return Objects.requireNonNull(agent);
     }

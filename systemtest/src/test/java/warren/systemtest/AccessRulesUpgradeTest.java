@@ -48,19 +48,19 @@ final class AccessRulesUpgradeTest {
                 "/usr/bin/sleep",
                 "3000");
 
-        cluster.b.upgrade(Dist.launcher());
+        cluster.b.upgradeWithTunnel(Dist.launcher());
         cluster.b.awaitProblem("db is open to its network");
         cluster.onB.docker("restart", "db").orFail();
         String db = cluster.onB.address("db", "warren");
         cluster.b.awaitProblem("refuses web on node a, whose version");
         assertFalse(cluster.a.reaches("web", db));
 
-        cluster.a.upgrade(Dist.launcher());
+        cluster.a.upgradeWithTunnel(Dist.launcher());
         cluster.a.awaitPing("web", db);
 
-        cluster.b.upgrade(old);
+        cluster.b.upgradeWithTunnel(old);
         cluster.b.container("rewrites-the-files", null);
-        cluster.b.upgrade(Dist.launcher());
+        cluster.b.upgradeWithTunnel(Dist.launcher());
         cluster.b.awaitHealthy();
         cluster.a.awaitPing("web", db);
         assertFalse(cluster.a.reaches("guest", db));

@@ -36,7 +36,7 @@ final class DnsUpgradeTest {
         boolean oldDocker = "20.10".equals(System.getProperty("warren.docker"));
         assertEquals(oldDocker ? "<db>" : "NXDOMAIN", deployment.dig("client", "broker1"));
 
-        cluster.a.upgrade(Dist.launcher());
+        cluster.a.upgradeWithTunnel(Dist.launcher());
         awaitAnswer("sql", "<db>");
         assertEquals("NODATA", deployment.dig("client", "db AAAA"));
         deployment.start(cluster.onA, "late", "--network=warren");
@@ -45,13 +45,13 @@ final class DnsUpgradeTest {
                 "the old node resolves a name from the new one",
                 () -> cluster.onB.sh("db", "dig +short @169.254.1.1 late").equals(late));
 
-        cluster.b.upgrade(Fixtures.path("old-release", "110ed4d3"));
+        cluster.b.upgradeWithTunnel(Fixtures.path("old-release", "110ed4d3"));
         awaitAnswer("broker1", "<db>");
         deployment.start(cluster.onB, "cache", "--network=warren");
         awaitAnswer("cache", "<cache>");
         awaitHttpFromCache("late");
 
-        cluster.b.upgrade(Dist.launcher());
+        cluster.b.upgradeWithTunnel(Dist.launcher());
         deployment.start(cluster.onB, "newest", "--network=warren");
         awaitHttpFromCache("newest");
         awaitHttpFromCache("late");

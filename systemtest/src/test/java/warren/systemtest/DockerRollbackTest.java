@@ -35,7 +35,7 @@ final class DockerRollbackTest {
         docker.run("old", List.of("--network=warren"), EchoServer.server("old", "0.0.0.0:80"));
         node.container("old-attached", null);
 
-        node.upgrade(Dist.launcher());
+        node.upgradeWithTunnel(Dist.launcher());
         docker.run(
                 "new",
                 List.of("--network=warren", "--hostname=new", "-p=8080:80", "-p=8080:80/udp"),
@@ -43,7 +43,7 @@ final class DockerRollbackTest {
         node.container("new-attached", null);
         assertAllConnect();
 
-        node.upgrade(old);
+        node.upgradeWithTunnel(old);
         assertAllConnect();
     }
 

@@ -375,7 +375,7 @@ final class FastPathTest {
     @Order(8)
     void staleMapsDoNothingAfterADowngrade() {
         awaitPaths("vxlan");
-        a.upgrade(Fixtures.path("old-release", "110ed4d3"));
+        a.upgradeWithTunnel(Fixtures.path("old-release", "110ed4d3"));
         a.warren("trust", LAN, "--remove").orFail();
         assertTrue(a.machine().sh("tc filter show dev eth0 ingress").contains("wr_lan"));
 
@@ -406,7 +406,7 @@ final class FastPathTest {
                                 request);
         client.await("it connects", Await.TIMEOUT, () -> client.output().contains("connected"));
 
-        a.upgrade(Dist.launcher());
+        a.upgradeWithTunnel(Dist.launcher());
         a.await("the fast path is on", agent -> agent.fastPath().active());
         a.machine().sh("touch /run/go");
 
