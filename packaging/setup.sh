@@ -96,9 +96,18 @@ is_stale() {
         -newer "$root/target/built" -print -quit 2>/dev/null) ]]
 }
 
+# A commit changes no source file, so it does not make the build stale.
+update_commit() {
+    local file=$root/cli/target/dist/commit
+    [[ ! -w ${file%/*} ]] || { "$root/packaging/describe-commit" >"$file.$$" && mv -f "$file.$$" "$file"; }
+}
+
 # Builds the product unless it is up to date. Of several that start at once one builds and the others wait.
 build_if_stale() {
-    is_stale || return 0
+    if ! is_stale; then
+        update_commit
+        return 0
+    fi
     if [[ ! -w $root ]]; then
         [[ -x $root/cli/target/dist/bin/warren ]] || die "$root is not writable and not built: run ./warren there as its owner"
         return 0
@@ -123,6 +132,7 @@ build_product() {
     local log="$root/target/build.log" started=$SECONDS
     need_jdk
     need_commands mvn clang cmp find
+    [[ ! -e $root/.git ]] || need_commands git
     say "building; the first time this fetches libraries and takes a minute or two ($log)"
     begin_build
     # Without the checks of ./dev, whose compiler plugin takes two thirds of the time.

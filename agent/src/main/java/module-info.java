@@ -25,4 +25,6 @@ module warren.agent {
     exports warren.agent.config;
     exports warren.agent.port to
             warren.cli;
+    exports warren.agent.process to
+            warren.cli;
 }

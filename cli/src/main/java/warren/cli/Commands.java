@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.control.RefusedException;
+import warren.control.api.BuildInfo;
 
 /// The command table, with the shared lookup, error handling and exit codes.
 ///
@@ -30,6 +31,7 @@ final class Commands {
                     WhyCommand.COMMAND,
                     PingCommand.COMMAND,
                     DoctorCommand.COMMAND,
+                    BugReportCommand.COMMAND,
                     WebCommand.COMMAND,
                     KeyCommand.COMMAND,
                     SecretCommand.COMMAND,
@@ -136,7 +138,7 @@ final class Commands {
     }
 
     private static int version(Console console) {
-        console.out().println("warren " + Version.number());
+        console.out().println("warren " + BuildInfo.current().text());
         return Exit.DONE;
     }
 

@@ -4,6 +4,7 @@ package warren.cli;
 import static java.util.stream.Collectors.joining;
 
 import java.util.List;
+import warren.control.api.BuildInfo;
 
 /// Generates warren(1) in roff.
 final class ManPage {
@@ -51,7 +52,7 @@ final class ManPage {
             .IR /usr/share/doc/warren .
             """
                 .formatted(
-                        Version.number(),
+                        BuildInfo.current().version(),
                         subcommands.stream().map(ManPage::command).collect(joining()));
     }
 

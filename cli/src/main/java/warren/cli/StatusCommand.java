@@ -4,10 +4,6 @@ package warren.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
-import warren.control.FastPathStatus;
 import warren.control.Status;
 
 /// `warren status`: this node, its cluster and its containers.
@@ -52,39 +48,11 @@ final class StatusCommand {
     }
 
     private static void print(Console console, Status status, boolean json, PrintStream out) {
-        FastPathStatus fastPath = status.node() == null ? null : fastPath(console);
-        String entryPoint = status.node() == null ? null : entryPoint(console);
-        if (!json) {
-            StatusText.print(status, fastPath, entryPoint, out);
-        } else if (fastPath == null && entryPoint == null) {
-            out.println(status.jsonText());
+        StatusExtras extras = StatusExtras.fetch(console, status);
+        if (json) {
+            out.println(extras.addTo(status));
         } else {
-            ObjectNode all = (ObjectNode) JsonMapper.shared().readTree(status.json());
-            if (fastPath != null) {
-                all.set("fastPath", JsonMapper.shared().readTree(fastPath.json()));
-            }
-            if (entryPoint != null) {
-                all.put("entryPoint", entryPoint);
-            }
-            out.println(JsonMapper.shared().writeValueAsString(all));
-        }
-    }
-
-    /// Null if the agent is older than the fast path, or has just stopped.
-    private static @Nullable FastPathStatus fastPath(Console console) {
-        try {
-            return console.client().fastPath();
-        } catch (IOException _) {
-            return null;
-        }
-    }
-
-    /// Null if this node is no entry point, as with any older agent.
-    private static @Nullable String entryPoint(Console console) {
-        try {
-            return console.client().webSocket().url();
-        } catch (IOException _) {
-            return null;
+            StatusText.print(status, extras, out);
         }
     }
 }

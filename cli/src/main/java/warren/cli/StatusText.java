@@ -3,9 +3,7 @@ package warren.cli;
 
 import java.io.PrintStream;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import warren.control.ContainerStatus;
-import warren.control.FastPathStatus;
 import warren.control.NodeStatus;
 import warren.control.PeerCount;
 import warren.control.SecretStatus;
@@ -15,11 +13,7 @@ import warren.control.Status;
 final class StatusText {
     private StatusText() {}
 
-    static void print(
-            Status status,
-            @Nullable FastPathStatus fastPath,
-            @Nullable String entryPoint,
-            PrintStream out) {
+    static void print(Status status, StatusExtras extras, PrintStream out) {
         NodeStatus node = status.node();
         if (status.state() == Status.State.FAILED) {
             out.println("This node failed to start.");
@@ -53,7 +47,7 @@ final class StatusText {
         ExplanationText.printCodes(status.findings(), out);
         if (node != null) {
             out.println();
-            printNode(status, node, fastPath, entryPoint, out);
+            printNode(status, node, extras, out);
         }
     }
 
@@ -80,14 +74,13 @@ final class StatusText {
     }
 
     private static void printNode(
-            Status status,
-            NodeStatus node,
-            @Nullable FastPathStatus fastPath,
-            @Nullable String entryPoint,
-            PrintStream out) {
+            Status status, NodeStatus node, StatusExtras extras, PrintStream out) {
         KeyValueTable facts = new KeyValueTable();
         facts.add("node", node.name() + " (" + node.id() + ")");
         facts.add("version", version(node));
+        if (extras.commit() != null) {
+            facts.add("commit", extras.commit());
+        }
         facts.add("cluster", status.cluster());
         facts.add("network", status.network());
         facts.add("address", node.address());
@@ -96,13 +89,13 @@ final class StatusText {
             facts.add("key age", KeyCommand.age(status.key()));
         }
         facts.add("tunnel", node.tunnel());
-        if (fastPath != null) {
-            facts.add("fast path", fastPath.summary());
+        if (extras.fastPath() != null) {
+            facts.add("fast path", extras.fastPath().summary());
         }
         facts.add("blocks", String.join(", ", node.blocks()));
         facts.add("endpoints", String.join(", ", node.endpoints()));
-        if (entryPoint != null) {
-            facts.add("entry point", entryPoint);
+        if (extras.entryPoint() != null) {
+            facts.add("entry point", extras.entryPoint());
         }
         SecretStatus secret = status.secret();
         if (secret != null) {

@@ -118,6 +118,17 @@ final class LauncherTest {
         }
     }
 
+    @Test
+    void exportsOnlyItsOwnCommit() throws Exception {
+        Path runtime = jdk("dist with blanks/runtime", "25");
+        Files.writeString(runtime.resolve("bin/java"), "#!/bin/sh\necho \"[$WARREN_COMMIT]\"\n");
+        Map<String, String> inherited = Map.of("WARREN_COMMIT", "inherited");
+        assertEquals(List.of("[]"), run(launcher, inherited).out());
+
+        Files.writeString(runtime.resolveSibling("commit"), "0123456789ab 20260101000000\n");
+        assertEquals(List.of("[0123456789ab]"), run(launcher, inherited).out());
+    }
+
     private String buildIdWith(String file, String content) throws Exception {
         Path dist = launcher.getParent().getParent();
         Files.writeString(dist.resolve(file), content);

@@ -38,8 +38,7 @@ final class StatusTextTest {
                                 StatusText.print(
                                         Status.uninitialised(
                                                 List.of("the clock was set back by 3 days")),
-                                        null,
-                                        null,
+                                        StatusExtras.NONE,
                                         out)));
     }
 
@@ -78,6 +77,7 @@ final class StatusTextTest {
 
                 node        alpha (a1b2c3d4e5f6)
                 version     0.1.0 (capabilities: name-push, networks)
+                commit      0123456789ab
                 cluster     c0ffee
                 network     10.100.0.0/16
                 address     fd00::1
@@ -94,9 +94,14 @@ final class StatusTextTest {
                         out ->
                                 StatusText.print(
                                         status,
-                                        new FastPathStatus(
-                                                "auto", true, 1, List.of("not for web: a qdisc")),
-                                        null,
+                                        new StatusExtras(
+                                                new FastPathStatus(
+                                                        "auto",
+                                                        true,
+                                                        1,
+                                                        List.of("not for web: a qdisc")),
+                                                null,
+                                                "0123456789ab"),
                                         out)));
     }
 

@@ -41,6 +41,7 @@ import warren.control.Membership;
 import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
+import warren.control.api.BuildInfo;
 import warren.control.api.EphemeralJoinRequest;
 import warren.control.api.Route;
 import warren.control.api.Routes;
@@ -106,6 +107,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         routes.add(Routes.JOIN, this::join);
         routes.add(Routes.JOIN_EPHEMERAL, this::joinAsEphemeral);
         routes.add(Routes.LEAVE, this::leave);
+        routes.add(Routes.VERSION, _ -> BuildInfo.current());
         routes.add(Routes.STATUS, _ -> status());
         routes.add(Routes.DOCTOR, _ -> doctor());
     }

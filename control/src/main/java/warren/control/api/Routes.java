@@ -136,6 +136,8 @@ public final class Routes {
     public static final Route<Empty, WebSocketStatus> WEBSOCKET =
             get("/v1/websocket", object(WebSocketStatus.class), QUICK);
 
+    public static final Route<Empty, BuildInfo> VERSION =
+            get("/v1/version", object(BuildInfo.class), QUICK);
     public static final Route<Empty, Status> STATUS =
             get("/v1/status", object(Status.class), QUICK);
     public static final Route<Empty, List<PeerDetail>> PEERS =

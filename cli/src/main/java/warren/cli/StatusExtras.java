@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import warren.control.FastPathStatus;
+import warren.control.Message;
+import warren.control.Status;
+import warren.control.WebSocketStatus;
+import warren.control.api.BuildInfo;
+import warren.control.api.Route;
+import warren.control.api.Routes;
+
+/// What `warren status` shows from other routes than [Routes#STATUS], whose record cannot grow.
+/// Each part is null if the agent is too old to have its route, or has just stopped.
+///
+/// @param entryPoint also null if this node is no entry point
+/// @param commit of the running agent, which can differ from that of this command
+record StatusExtras(
+        @Nullable FastPathStatus fastPath, @Nullable String entryPoint, @Nullable String commit) {
+    static final StatusExtras NONE = new StatusExtras(null, null, null);
+
+    static StatusExtras fetch(Console console, Status status) {
+        boolean joined = status.node() != null;
+        WebSocketStatus webSocket = joined ? ask(console, Routes.WEBSOCKET) : null;
+        BuildInfo build = ask(console, Routes.VERSION);
+        return new StatusExtras(
+                joined ? ask(console, Routes.FAST_PATH) : null,
+                webSocket == null ? null : webSocket.url(),
+                build == null ? null : build.commit());
+    }
+
+    private static <R extends Message> @Nullable R ask(
+            Console console, Route<Route.Empty, R> route) {
+        try {
+            return console.agent().call(route);
+        } catch (IOException _) {
+            return null;
+        }
+    }
+
+    /// The status as JSON, with these parts as further fields.
+    String addTo(Status status) {
+        if (equals(NONE)) {
+            return status.jsonText();
+        }
+        ObjectNode all = (ObjectNode) JsonMapper.shared().readTree(status.json());
+        if (fastPath != null) {
+            all.set("fastPath", JsonMapper.shared().readTree(fastPath.json()));
+        }
+        if (entryPoint != null) {
+            all.put("entryPoint", entryPoint);
+        }
+        if (commit != null) {
+            all.put("commit", commit);
+        }
+        return JsonMapper.shared().writeValueAsString(all);
+    }
+}
