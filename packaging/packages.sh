@@ -31,10 +31,14 @@ package_of() {
         strip | objdump) echo binutils ;;
         dpkg-deb) echo dpkg ;;
         dpkg-shlibdeps) echo dpkg-dev ;;
-        rpmbuild) echo rpm ;;
+        rpmbuild | rpmsign) echo rpm ;;
         man) echo man-db ;;
         cmp) echo diffutils ;;
         qemu-system-x86_64) echo qemu-system-x86 ;;
+        qemu-system-aarch64) echo qemu-system-arm ;;
+        apt-ftparchive) echo apt-utils ;;
+        createrepo_c) echo createrepo-c ;;
+        gpg | gpgconf) echo gnupg ;;
         nsenter | unshare | setpriv | flock | pivot_root) echo util-linux ;;
         *) echo "$1" ;;
     esac
@@ -53,7 +57,9 @@ local_names() {
             dnf:procps) echo procps-ng ;;
             dnf:bind9-dnsutils) echo bind-utils ;;
             dnf:xz-utils) echo xz ;;
-            dnf:rpm) echo rpm-build ;;
+            dnf:rpm) printf '%s\n' rpm-build rpm-sign ;;
+            dnf:createrepo-c) echo createrepo_c ;;
+            dnf:gnupg | dnf:gpgv) echo gnupg2 ;;
             dnf:mount) echo util-linux ;;
             dnf:shellcheck) echo ShellCheck ;;
             dnf:clang-tidy) echo clang-tools-extra ;;

@@ -32,7 +32,7 @@ install_command() {
     say "installed; the package is in $packages"
 }
 
-# --reinstall, because another build may have the same version.
+# --reinstall, because the same commit may have been built with another JDK.
 install_deb() {
     DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get install -qy --reinstall --allow-downgrades \
         --no-install-recommends --no-remove -o DPkg::Lock::Timeout=300 "$1"

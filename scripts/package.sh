@@ -5,19 +5,43 @@
 
 root=${root:?}
 
-# package_command [--quick] [FORMAT...]
+# package_command [--quick|--release] [FORMAT...]
 package_command() {
-    local argument kind=release formats=()
+    local argument kind=release formats=() defaults=(deb rpm tar) for_release=''
     for argument; do
         case $argument in
             --quick) kind=quick ;;
-            deb | rpm | tar) [[ " ${formats[*]} " == *" $argument "* ]] || formats+=("$argument") ;;
-            *) die "usage: ./dev package [--quick] [deb|rpm|tar...]" ;;
+            --release) for_release=yes defaults+=(sbom) ;;
+            deb | rpm | tar | sbom) [[ " ${formats[*]} " == *" $argument "* ]] || formats+=("$argument") ;;
+            *) die "usage: ./dev package [--quick|--release] [deb|rpm|tar|sbom...]" ;;
         esac
     done
-    ((${#formats[@]} > 0)) || formats=(deb rpm tar)
+    ((${#formats[@]} > 0)) || formats=("${defaults[@]}")
+    if [[ $for_release ]]; then
+        [[ $kind != quick ]] || die "--quick and --release cannot be combined"
+        [[ $("$root/packaging/describe-commit") != *-dirty* ]] || die "a release needs a clean checkout; see git status"
+        use_portable_jdk || return
+    fi
     [[ $kind == quick && -d $root/cli/target/dist/lib ]] || build_if_stale
     build_packages "$root/target/packages" "$kind" "${formats[@]}" && ls -1sh "$root"/target/packages/*
+}
+
+# A distribution's JDK would tie the packages to this machine's glibc.
+use_portable_jdk() {
+    need_64_bit
+    find_jdk jdk && grep -q '^IMPLEMENTOR="Eclipse Adoptium"' "${jdk_home:?}/release" && return
+    download_jdk || return
+    WARREN_JAVA_HOME=$(downloaded_jdk)
+    export WARREN_JAVA_HOME
+}
+
+# package_version POM COMMIT_FILE: prints VERSION-REVISION, such as 0.2.0-20261231120000.g0123456789ab. dpkg and RPM
+# both compare the version first, in which 0.3.0~rc1 precedes 0.3.0, and then the commit's time.
+package_version() {
+    local version commit time
+    version=$(sed -n '0,/<version>/s,.*<version>\(.*\)</version>.*,\1,p' "$1" | tr - '~')
+    read -r commit time <"$2"
+    if [[ $commit == unknown ]]; then echo "$version-$time"; else echo "$version-$time.g${commit/-/.}"; fi
 }
 
 # build_packages OUTPUT release|local|quick FORMAT...: replaces the directory OUTPUT once every format is built. Only a
@@ -36,8 +60,8 @@ build_packages() (
     mkdir -p "$root/target" && exec 9>"$root/target/build.lock" && flock 9 || exit 1
     rm -rf "$work" && mkdir -p "$work/output" && cd "$work" || exit 1
     say "linking the Java runtime"
-    "$root/packaging/stage" "$root/cli/target/dist/lib" "$work/tree" "${stage_options[@]}" || die "could not stage the package"
-    version=$(sed -n '0,/<version>/s,.*<version>\(.*\)</version>.*,\1,p' "$root/pom.xml" | tr - '~')
+    "$root/packaging/stage" "$root/cli/target/dist" "$work/tree" "${stage_options[@]}" || die "could not stage the package"
+    version=$(package_version "$root/pom.xml" "$work/tree/usr/lib/warren/commit")
     for format; do
         say "building the $format package"
         "$root/packaging/build-$format" "$work/tree" "$version" "$work/output" "${format_options[@]}" ||

@@ -25,6 +25,20 @@ bootstrap() {
     run_mmdebstrap "${@:1:3}" --variant=minbase --dpkgopt=force-unsafe-io "${@:4}"
 }
 
+# unpack_root SUITE PACKAGE,... DIRECTORY: fills a new directory with a minimal root, from a cached archive.
+unpack_root() {
+    local cached=${XDG_CACHE_HOME:-$HOME/.cache}/warren/debian/minbase_$1_${2//,/_}
+    mkdir -p "${cached%/*}"
+    (
+        flock 8
+        [[ ! -e $cached.tar ]] || exit 0
+        bootstrap "$1" "$cached.new.tar" "$cached.log" --include="$2"
+        mv "$cached.new.tar" "$cached.tar"
+    ) 8>"$cached.lock"
+    mkdir "$3"
+    tar -xf "$cached.tar" --numeric-owner -C "$3"
+}
+
 # enter MACHINE COMMAND...: PATH has no sbin, as after a plain `su`. All processes end with the command.
 enter() {
     local name environment=(HOME=/root PATH=/usr/bin:/bin)
