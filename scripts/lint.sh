@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Runs ShellCheck on every shell script in the checkout, and clang-tidy on the eBPF program. Sourced by ./dev.
+# Runs ShellCheck on every shell script in the checkout, clang-tidy on the eBPF program, and actionlint on the
+# workflows. Sourced by ./dev.
 
 root=${root:?}
 
@@ -15,3 +16,8 @@ lint_scripts() (
 )
 
 lint_c() { clang-tidy --quiet "$root"/agent/src/main/c/*.c; }
+
+lint_workflows() {
+    local actionlint
+    actionlint=$("$root/systemtest/conda-program" actionlint) && "$actionlint" "$root"/.github/workflows/*.yml
+}

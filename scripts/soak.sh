@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-soaks=(seeds alone large kernels docker upgrades)
+soaks=(seeds alone large kernels docker upgrades arm64)
 
 # soak_command [SOAK [REGEX]]: the expression selects classes for `seeds` and `alone`.
 soak_command() {
@@ -64,8 +64,15 @@ soak_docker() { run_profile "Docker 20.10" oldest-docker -Dtest.excludedGroups=;
 # Installs, upgrades and removes the package under systemd, in a guest.
 soak_upgrades() {
     package_command deb || return
-    printf '%s\n' fresh copied packaged devices websocket discovery | concurrently "$(nproc)" run_lifecycle
+    printf '%s\n' fresh copied packaged devices websocket discovery repository | concurrently "$(nproc)" run_lifecycle
 }
 
 # run_lifecycle SCENARIO
 run_lifecycle() { check "package life cycle, $1" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$1"; }
+
+# Builds the arm64 package in an emulated machine, installs it there, and joins an x86-64 node.
+soak_arm64() {
+    build_if_stale
+    check "building the arm64 package" "$root/systemtest/arm64" build &&
+        check "arm64 and x86-64 in one cluster" "$root/systemtest/arm64" join
+}

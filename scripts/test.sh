@@ -93,6 +93,7 @@ test_project() {
     local modules maven_arguments
     if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
     if (need_commands clang-tidy); then check clang-tidy lint_c; else record_unavailable clang-tidy "not installed"; fi
+    if [[ $(userland_architecture) == amd64 ]]; then check actionlint lint_workflows; fi
     if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
     step build build -DskipTests "$@" || return
     maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
@@ -145,15 +146,7 @@ fuzz_lane() {
 
 lower_priority() { renice -n 5 "$BASHPID" >/dev/null; }
 
-# A distribution's JDK would tie the packages to this machine's glibc.
-portable_packages() {
-    if ! grep -q '^IMPLEMENTOR="Eclipse Adoptium"' "$JAVA_HOME/release"; then
-        download_jdk || return
-        WARREN_JAVA_HOME=$(downloaded_jdk)
-        export WARREN_JAVA_HOME
-    fi
-    package_command deb rpm tar
-}
+portable_packages() { use_portable_jdk && package_command deb rpm tar sbom; }
 
 package_lane() {
     local suite packages=$root/systemtest/packages
@@ -163,6 +156,11 @@ package_lane() {
     only_with_all check "quick start from the .deb" "$packages" quick-start
     only_with_all check .rpm "$packages" rpm trixie
     only_with_all check tarball "$packages" tar trixie
+    only_with_all check SBOM "$packages" sbom
+    for suite in "${debian_suites[@]}"; do
+        only_with_all check "apt repository on $suite" "$root/systemtest/repositories" apt "$suite"
+    done
+    only_with_all check "dnf repository" "$root/systemtest/repositories" dnf trixie
 }
 
 # only_with_all step|check NAME COMMAND...

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.lab.Command;
+import warren.lab.Machine;
+
+/// `./dev release` with empty packages: what it keeps, and what it refuses to sign.
+/// `systemtest/repositories` lets apt and dnf read a real release.
+@Tag("root")
+final class ReleaseCommandTest {
+    private static final String SETUP =
+            """
+            mkdir -m 700 /run/keys; mkdir /run/www; cd /run
+            ip link set lo up
+            busybox httpd -p 127.0.0.1:80 -h /run/www
+            key() { gpg --quiet --batch --passphrase '' --quick-generate-key "$@" sign never; }
+            key ours rsa3072; key theirs rsa3072; key curved ed25519
+            for package in 0.9.0-1:amd64 0.10.0-2:amd64 0.10.0-2:arm64; do
+              version=${package%:*} architecture=${package#*:}
+              mkdir -p tree/DEBIAN $version-$architecture
+              printf '%s\\n' 'Package: warren' "Version: $version" "Architecture: $architecture" \\
+                'Maintainer: test' 'Description: test' >tree/DEBIAN/control
+              dpkg-deb --build tree $version-$architecture
+              (cd $version-$architecture; sha256sum warren* >SHA256SUMS)
+            done
+            """;
+
+    private static final String OLD = "/run/www/versions/0.9.0-1";
+    private static final String OPTIONS = "--key ours --url http://127.0.0.1 --output www ";
+
+    @AutoClose private static Machine host;
+
+    @BeforeAll
+    static void createKeysAndPackages() {
+        host = new Machine("host");
+        host.export("GNUPGHOME", "/run/keys");
+        host.export("no_proxy", "*");
+        host.export("dev", Manual.ROOT.resolve("dev").toString());
+        host.sh(SETUP);
+        release(OPTIONS + "0.9.0-1-amd64").orFail();
+        host.sh("cp -a /run/www /run/first");
+    }
+
+    @BeforeEach
+    void restoreTheFirstRelease() {
+        host.sh("rm -rf /run/www/* /run/fresh; cp -a /run/first/. /run/www");
+    }
+
+    private static Command.Result release(String arguments) {
+        return host.run("sh", "-c", "cd /run && \"$dev\" release " + arguments);
+    }
+
+    private static String snapshot() {
+        return host.sh("cd /run/www; find . | sort; find . -type f | sort | xargs sha256sum");
+    }
+
+    private static void assertRefused(String arguments, String reason) {
+        String before = snapshot();
+        Command.Result result = release(arguments);
+        assertTrue(result.exit() == 1 && result.err().contains(reason), result::toString);
+        assertEquals(before, snapshot());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"www, ''", "fresh, --download"})
+    void keepsEarlierVersionsAndIndexesEachArchitecture(String output, String option) {
+        release(OPTIONS + option + " --output " + output + " 0.10.0-2-amd64 0.10.0-2-arm64")
+                .orFail();
+
+        assertEquals(
+                """
+                0.9.0-1
+                0.10.0-2
+                amd64/Packages:Filename: versions/0.10.0-2/warren_0.10.0-2_amd64.deb
+                amd64/Packages:Filename: versions/0.9.0-1/warren_0.9.0-1_amd64.deb
+                arm64/Packages:Filename: versions/0.10.0-2/warren_0.10.0-2_arm64.deb
+                """,
+                host.sh(
+                        """
+                        cd /run/%s
+                        diff -r /run/first/versions/0.9.0-1 versions/0.9.0-1
+                        gpg --quiet --verify dists/stable/InRelease 2>/dev/null
+                        cat versions/index
+                        grep ^Filename dists/stable/main/*/Packages | sed 's/.*binary-//' | LC_ALL=C sort
+                        """
+                                .formatted(output)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "echo >>warren_0.9.0-1_amd64.deb, differ from their signed checksums",
+        "cp warren_0.9.0-1_amd64.deb added.deb, differ from their signed checksums",
+        "cp warren_0.9.0-1_amd64.deb SHA256SUMS_amd64.deb, differ from their signed checksums",
+        "gpg --yes -u theirs --armor --detach-sign SHA256SUMS, is not signed by"
+    })
+    void signsNoIndexOfAnAlteredVersion(String change, String reason) {
+        host.sh("cd " + OLD + "; " + change);
+        assertRefused(OPTIONS + "0.10.0-2-amd64", reason);
+    }
+
+    @Test
+    void downloadsNoAlteredVersion() {
+        host.sh("echo >>" + OLD + "/warren_0.9.0-1_amd64.deb");
+        assertRefused(OPTIONS + "--output fresh --download 0.10.0-2-amd64", "differ from");
+        assertEquals("", host.sh("ls -A /run/fresh"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '|',
+            value = {
+                "--key nobody, has no secret key",
+                "--key curved, must be an RSA key",
+                "--url example.com, --url must look like",
+                "--url \"https://example.com/';id;'\", --url must look like",
+                "--url https://me:secret@example.com, --url must look like",
+                "--url http://127.0.0.1/none --download, a first release needs no --download",
+                "keys, must hold the packages",
+                "missing, is not a directory"
+            })
+    void refusesBadInput(String arguments, String reason) {
+        assertRefused(OPTIONS + arguments + " 0.10.0-2-amd64", reason);
+    }
+}
