@@ -19,7 +19,11 @@ package_command() {
     ((${#formats[@]} > 0)) || formats=("${defaults[@]}")
     if [[ $for_release ]]; then
         [[ $kind != quick ]] || die "--quick and --release cannot be combined"
-        [[ $("$root/packaging/describe-commit") != *-dirty* ]] || die "a release needs a clean checkout; see git status"
+        [[ ! -e $root/.git ]] || need_commands git
+        case $("$root/packaging/describe-commit") in
+            *-dirty*) die "a release needs a clean checkout; see git status" ;;
+            unknown*) die "a release needs a Git checkout, or a source archive from git archive" ;;
+        esac
         use_portable_jdk || return
     fi
     [[ $kind == quick && -d $root/cli/target/dist/lib ]] || build_if_stale

@@ -14,7 +14,11 @@ runcmd:
   - |
     set -eu
     if ! command -v warren >/dev/null; then
-      command -v curl >/dev/null || { apt-get update && apt-get -o DPkg::Lock::Timeout=300 install -y curl; }
+      # Minimal Debian images lack curl, and another apt process may be running.
+      for attempt in $(seq 30); do
+        command -v curl >/dev/null && break
+        apt-get update && apt-get install -y curl ca-certificates || sleep 10
+      done
       curl -fsSL --retry 10 --retry-all-errors -o /run/warren-install.sh 'RELEASE_URL/install.sh'
       sh /run/warren-install.sh
     fi

@@ -103,7 +103,7 @@
         die "cannot read or verify the repository at $url. Nothing was changed."
     }
 
-    # Another repository may be broken, so the result is judged by whether apt knows Warren's. A new machine's
+    # Another repository may be broken, so only Warren's decides the result. A new machine's
     # unattended upgrade may hold the lock of the package lists, for which apt has no timeout.
     update_apt() {
         deadline=$(($(date +%s) + 300))
@@ -114,7 +114,14 @@
             sleep 5
         done
         printf '%s\n' "$output" | grep -E '^[EW]:' >&2 || true
-        apt-cache policy | grep -q 'o=Warren,'
+        # After an error, apt still knows the repository from an earlier update.
+        ! printf '%s\n' "$output" | grep '^Err:' | grep -qF " $url " && apt-cache policy | grep -q 'o=Warren,'
+    }
+
+    # keep_held_version HOW_TO_RELEASE
+    keep_held_version() {
+        [ -z "$version" ] || die "the package is on hold; first $1"
+        say "the package is on hold, so it keeps its version"
     }
 
     install_deb() {
@@ -125,8 +132,7 @@ Components: main
 Architectures: $architecture
 Signed-By: /etc/apt/keyrings/warren.asc" /etc/apt/keyrings/warren.asc update_apt
         if apt-mark showhold | grep -qx warren; then
-            [ -z "$version" ] || die "the package is on hold; first run: apt-mark unhold warren"
-            say "the package is on hold, so it keeps its version"
+            keep_held_version "run: apt-mark unhold warren"
             return
         fi
         # Ubuntu's needrestart would restart unrelated services.
@@ -136,14 +142,21 @@ Signed-By: /etc/apt/keyrings/warren.asc" /etc/apt/keyrings/warren.asc update_apt
 
     update_dnf() { dnf -y --repo=warren --setopt=warren.skip_if_unavailable=False --refresh makecache; }
 
+    # Without skip_if_unavailable, an outage of this repository would block the host's other updates.
+    # packaging/release/publish writes the same settings to the release's warren.repo.
     install_rpm() {
+        hold=$(grep '^exclude' /etc/yum.repos.d/warren.repo 2>/dev/null) || hold=
         add_repository /etc/yum.repos.d/warren.repo "[warren]
 name=Warren
 baseurl=$url
 gpgcheck=1
 repo_gpgcheck=1
-gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-warren" /etc/pki/rpm-gpg/RPM-GPG-KEY-warren update_dnf
-        if [ -z "$version" ] && rpm -q warren >/dev/null; then
+gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-warren
+skip_if_unavailable=True
+$hold" /etc/pki/rpm-gpg/RPM-GPG-KEY-warren update_dnf
+        if [ -n "$hold" ] && rpm -q warren >/dev/null; then
+            keep_held_version "remove '$hold' from /etc/yum.repos.d/warren.repo"
+        elif [ -z "$version" ] && rpm -q warren >/dev/null; then
             dnf -y upgrade warren
         else
             dnf -y install "warren${version:+-$version}"

@@ -11,17 +11,19 @@ find_key() {
     [[ $keys ]] || die "GnuPG has no secret key named $1; import it with gpg --import FILE, and pass its fingerprint"
     [[ $keys != *$'\n'* ]] || die "several secret keys are named $1; pass a fingerprint"
     read -r validity bits algorithm capabilities fingerprint <<<"$keys"
-    [[ $validity != [eri] && $capabilities == *S* ]] || die "the key $1 has expired, is revoked or cannot sign"
-    # Algorithm 1 is RSA, the only one that all supported versions of RPM verify.
+    [[ $validity != [eri] && $capabilities == *s* ]] || die "the key $1 has expired, is revoked, or can sign only with a subkey"
+    # Algorithm 1 is RSA, which every build of RPM and apt verifies.
     ((algorithm == 1 && bits >= 3072)) || die "the key $1 must be an RSA key of at least 3072 bits"
     echo "$fingerprint"
 }
 
+# The "!" selects the primary key. GnuPG would prefer the newest subkey, which installed hosts may not have.
+#
 # sign --detach-sign|--clearsign FILE SIGNATURE
-sign() { gpg --quiet --yes --local-user "${key:?}" --digest-algo SHA512 --armor --output "$3" "$1" "$2"; }
+sign() { gpg --quiet --yes --local-user "${key:?}!" --digest-algo SHA512 --armor --output "$3" "$1" "$2"; }
 
 sign_rpm() {
-    rpmsign --addsign --key-id "$key" --digest-algo sha256 --define "__gpg $(command -v gpg)" "$1" >/dev/null
+    rpmsign --addsign --key-id "$key!" --digest-algo sha256 --define "__gpg $(command -v gpg)" "$1" >/dev/null
 }
 
 # verify_sums DIRECTORY: whether the key has signed the directory's SHA256SUMS.

@@ -20,12 +20,15 @@ final class Redaction {
                             // A WireGuard key in base64 or hex.
                             "[A-Za-z0-9+/]{43}=",
                             "\\p{XDigit}{64,}",
+                            // A proxy variable that systemd complains about, split at a blank.
+                            "(?i:(?<=_proxy=|invalid environment assignment))[^\\n]+",
                             // USER:PASSWORD before an @, with or without a scheme.
                             "(?<!\\S)[^\\s:]*+:\\S*(?=@)"));
 
     /// The agent quotes the invalid lines of its configuration, which may be any part of a
     /// password.
-    private static final Pattern INVALID_SETTINGS = Pattern.compile("(?<=invalid settings: ).*");
+    private static final Pattern INVALID_SETTINGS =
+            Pattern.compile("(?<=invalid settings: )line \\d[^\n]*");
 
     private static final Pattern LINE_NUMBER = Pattern.compile("(?:^|\\), )(line \\d{1,7}):");
 

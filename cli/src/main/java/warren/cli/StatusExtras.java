@@ -17,19 +17,18 @@ import warren.control.api.Routes;
 /// Each part is null if the agent is too old to have its route, or has just stopped.
 ///
 /// @param entryPoint also null if this node is no entry point
-/// @param commit of the running agent, which can differ from that of this command
+/// @param build of the running agent, which can differ from that of this command
 record StatusExtras(
-        @Nullable FastPathStatus fastPath, @Nullable String entryPoint, @Nullable String commit) {
-    static final StatusExtras NONE = new StatusExtras(null, null, null);
+        @Nullable FastPathStatus fastPath, @Nullable String entryPoint, @Nullable BuildInfo build) {
+    private static final StatusExtras NONE = new StatusExtras(null, null, null);
 
     static StatusExtras fetch(Console console, Status status) {
         boolean joined = status.node() != null;
         WebSocketStatus webSocket = joined ? ask(console, Routes.WEBSOCKET) : null;
-        BuildInfo build = ask(console, Routes.VERSION);
         return new StatusExtras(
                 joined ? ask(console, Routes.FAST_PATH) : null,
                 webSocket == null ? null : webSocket.url(),
-                build == null ? null : build.commit());
+                ask(console, Routes.VERSION));
     }
 
     private static <R extends Message> @Nullable R ask(
@@ -53,8 +52,8 @@ record StatusExtras(
         if (entryPoint != null) {
             all.put("entryPoint", entryPoint);
         }
-        if (commit != null) {
-            all.put("commit", commit);
+        if (build != null) {
+            all.put("commit", build.commit());
         }
         return JsonMapper.shared().writeValueAsString(all);
     }

@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.PrintStream;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import warren.control.ContainerStatus;
 import warren.control.NodeStatus;
@@ -48,6 +49,9 @@ final class StatusText {
         if (node != null) {
             out.println();
             printNode(status, node, extras, out);
+        } else if (extras.build() != null) {
+            out.println();
+            out.println("version  " + extras.build().text());
         }
     }
 
@@ -78,8 +82,8 @@ final class StatusText {
         KeyValueTable facts = new KeyValueTable();
         facts.add("node", node.name() + " (" + node.id() + ")");
         facts.add("version", version(node));
-        if (extras.commit() != null) {
-            facts.add("commit", extras.commit());
+        if (extras.build() != null) {
+            facts.add("commit", Objects.requireNonNullElse(extras.build().commit(), "unknown"));
         }
         facts.add("cluster", status.cluster());
         facts.add("network", status.network());

@@ -74,14 +74,16 @@ final class PackageVersionTest {
     }
 
     @Test
-    void dpkgSortsLaterBuildsHigher() throws Exception {
+    void dpkgAndRpmSortLaterBuildsHigher() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/dpkg")), "dpkg is not installed");
+        assumeTrue(Files.exists(Path.of("/usr/bin/rpm")), "rpm is not installed");
         List<String> ascending =
                 run(
                         """
                         previous=0.1.0
                         check() {
                             dpkg --compare-versions "$previous" lt "$(version)"
+                            [[ $(rpm --eval "%{lua:print(rpm.vercmp('$previous', '$(version)'))}") == -1 ]]
                             previous=$(version)
                             echo "$previous"
                         }

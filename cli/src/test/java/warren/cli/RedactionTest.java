@@ -51,6 +51,9 @@ final class RedactionTest {
                 "via me:secret@proxy | via (hidden)@proxy",
                 "invalid settings: line 2: word@proxy (x), line 7: $1 (y) | invalid settings: line 2 line 7 (hidden)",
                 "-----BEGIN EC PRIVATE KEY-----abc-----END EC PRIVATE KEY-----. | (hidden).",
+                "Invalid environment assignment, ignoring: horse@proxy | Invalid environment assignment(hidden)",
+                "in HTTPS_PROXY=http://me:correct horse@proxy | in HTTPS_PROXY=(hidden)",
+                "invalid settings: line 2: a\u0085b | invalid settings: line 2 (hidden)",
                 "a -----BEGIN PRIVATE KEY-----abc | a (hidden)",
                 "a\u001b[2Jb | a?[2Jb"
             })
@@ -64,6 +67,7 @@ final class RedactionTest {
                 "7: wr6959097001@if2: <BROADCAST,UP> mtu 1420",
                 "ip saddr @peers accept\n\tfd1f:c620:8851:8453:b78d:f45a:ba93:d9dc",
                 "10:51:17 host systemd[1]: warren-tunnel@0123456789ab.service: Deactivated",
+                "invalid settings: `port` and `device-port` both use UDP 51820",
                 "db.warren.internal on node-a (8453b78df45aba93d9dc)"
             })
     void keepsDiagnostics(String text) {

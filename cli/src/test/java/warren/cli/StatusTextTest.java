@@ -16,10 +16,13 @@ import warren.control.PeerCount;
 import warren.control.PeerStatus;
 import warren.control.Status;
 import warren.control.VersionCount;
+import warren.control.api.BuildInfo;
 import warren.control.api.PeerDetail;
 
 /// Compares the text output character by character.
 final class StatusTextTest {
+    private static final BuildInfo BUILD = new BuildInfo("0.2.0", "0123456789ab");
+
     private static String printed(Consumer<PrintStream> print) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         print.accept(new PrintStream(bytes, true, StandardCharsets.UTF_8));
@@ -32,13 +35,15 @@ final class StatusTextTest {
                 """
                 This node is not in a cluster. Run `warren init` to create one, or `warren join -`.
                 problem: the clock was set back by 3 days
+
+                version  0.2.0 (commit 0123456789ab)
                 """,
                 printed(
                         out ->
                                 StatusText.print(
                                         Status.uninitialised(
                                                 List.of("the clock was set back by 3 days")),
-                                        StatusExtras.NONE,
+                                        new StatusExtras(null, null, BUILD),
                                         out)));
     }
 
@@ -101,7 +106,7 @@ final class StatusTextTest {
                                                         1,
                                                         List.of("not for web: a qdisc")),
                                                 null,
-                                                "0123456789ab"),
+                                                BUILD),
                                         out)));
     }
 

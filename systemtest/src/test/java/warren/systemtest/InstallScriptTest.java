@@ -2,7 +2,6 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -38,7 +37,8 @@ final class InstallScriptTest {
             touch /run/calls
             """;
 
-    private static final String SOURCES = "/etc/apt/sources.list.d/warren.sources";
+    private static final String FILES =
+            "/etc/apt/sources.list.d/warren.sources /etc/apt/keyrings/warren.asc";
 
     @AutoClose private final Machine host = new Machine("host");
 
@@ -136,13 +136,21 @@ final class InstallScriptTest {
         assertRefused("", "needs root");
     }
 
+    /// apt still lists the repository, from the previous update.
     @Test
-    void anUnreadableRepositoryLeavesThePreviousOneInPlace() {
-        host.sh("mkdir -p /etc/apt/sources.list.d; echo previous >" + SOURCES);
-        mock("apt-cache", "");
+    void anUnreadableRepositoryLeavesThePreviousFilesInPlace() {
+        host.sh("mkdir -p /etc/apt/sources.list.d /etc/apt/keyrings; echo previous | tee " + FILES);
+        mock("apt-get", "echo 'Err:1 https://example.com/warren stable InRelease'");
         assertRefused("", "cannot read or verify the repository");
-        assertEquals("previous\n", host.sh("cat " + SOURCES));
-        assertFalse(host.succeeds("test", "-e", "/etc/apt/keyrings/warren.asc"));
+        assertEquals("previous\nprevious\n", host.sh("cat " + FILES));
+    }
+
+    @Test
+    void anotherBrokenRepositoryDoesNotMatter() {
+        mock(
+                "apt-get",
+                "[ $1 = install ] || { echo 'Err:1 https://example.com/other x'; exit 100; }");
+        install("").orFail();
     }
 
     @Test

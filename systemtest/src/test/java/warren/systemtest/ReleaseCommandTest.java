@@ -25,7 +25,9 @@ final class ReleaseCommandTest {
             busybox httpd -p 127.0.0.1:80 -h /run/www
             key() { gpg --quiet --batch --passphrase '' --quick-generate-key "$@" sign never; }
             key ours rsa3072; key theirs rsa3072; key curved ed25519
-            for package in 0.9.0-1:amd64 0.10.0-2:amd64 0.10.0-2:arm64; do
+            ours=$(gpg --with-colons --list-keys ours | awk -F : '$1 == "fpr" { print $10 }')
+            gpg --quiet --batch --passphrase '' --quick-add-key $ours ed25519 sign
+            for package in 0.9.0-1:amd64 0.9.0-1:arm64 0.10.0-2:amd64 0.10.0-2:arm64; do
               version=${package%:*} architecture=${package#*:}
               mkdir -p tree/DEBIAN $version-$architecture
               printf '%s\\n' 'Package: warren' "Version: $version" "Architecture: $architecture" \\
@@ -33,6 +35,7 @@ final class ReleaseCommandTest {
               dpkg-deb --build tree $version-$architecture
               (cd $version-$architecture; sha256sum warren* >SHA256SUMS)
             done
+            cp -r 0.10.0-2-arm64 damaged; echo >>damaged/warren_0.10.0-2_arm64.deb
             """;
 
     private static final String OLD = "/run/www/versions/0.9.0-1";
@@ -79,6 +82,8 @@ final class ReleaseCommandTest {
 
         assertEquals(
                 """
+                using RSA
+                Good signature
                 0.9.0-1
                 0.10.0-2
                 amd64/Packages:Filename: versions/0.10.0-2/warren_0.10.0-2_amd64.deb
@@ -89,7 +94,7 @@ final class ReleaseCommandTest {
                         """
                         cd /run/%s
                         diff -r /run/first/versions/0.9.0-1 versions/0.9.0-1
-                        gpg --quiet --verify dists/stable/InRelease 2>/dev/null
+                        gpg --verify dists/stable/InRelease 2>&1 | grep -o 'using RSA\\|Good signature'
                         cat versions/index
                         grep ^Filename dists/stable/main/*/Packages | sed 's/.*binary-//' | LC_ALL=C sort
                         """
@@ -109,6 +114,14 @@ final class ReleaseCommandTest {
     }
 
     @Test
+    void withdrawsAVersionAsTheGuideSays() {
+        release(OPTIONS + "0.10.0-2-amd64 0.10.0-2-arm64").orFail();
+        host.sh("rm -r " + OLD);
+        release(OPTIONS + "www/versions/0.10.0-2").orFail();
+        assertEquals("0.10.0-2\n", host.sh("cat /run/www/versions/index"));
+    }
+
+    @Test
     void downloadsNoAlteredVersion() {
         host.sh("echo >>" + OLD + "/warren_0.9.0-1_amd64.deb");
         assertRefused(OPTIONS + "--output fresh --download 0.10.0-2-amd64", "differ from");
@@ -125,6 +138,8 @@ final class ReleaseCommandTest {
                 "--url \"https://example.com/';id;'\", --url must look like",
                 "--url https://me:secret@example.com, --url must look like",
                 "--url http://127.0.0.1/none --download, a first release needs no --download",
+                "damaged, do not match its SHA256SUMS",
+                "0.9.0-1-arm64, of different commits",
                 "keys, must hold the packages",
                 "missing, is not a directory"
             })

@@ -116,7 +116,9 @@ final class TutorialTest {
         return output.replaceAll("warren2\\.\\S+", "INVITATION")
                 .replaceAll("\\bfd\\p{XDigit}{2}:[\\p{XDigit}:]+", "IPV6")
                 .replaceAll("\\b\\p{XDigit}{8,}\\b", "ID")
-                .replaceAll("\\d[\\d.]*", "N")
+                .replaceAll("10\\.100\\.\\d+\\.\\d++(?!/)", "ADDRESS")
+                .replaceAll("until \\S+", "until TIME")
+                .replaceAll("\\d of 5 .*", "PINGS")
                 .lines()
                 .map(line -> line.strip().replaceAll(" +", " "))
                 .collect(Collectors.joining("\n"));
