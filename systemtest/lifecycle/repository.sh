@@ -10,6 +10,7 @@ scenario_repository() {
 }
 
 serve_repository() {
+    export DEBIAN_FRONTEND=noninteractive
     rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*
     echo 'Acquire::http::Proxy "DIRECT";' >/etc/apt/apt.conf.d/zz-test
     busybox httpd -p 127.0.0.1:80 -h /run/guest/www
@@ -57,4 +58,7 @@ upgrade_with_apt() {
     agent_runs_newest
 }
 
-remove_repository() { rm /etc/apt/sources.list.d/warren.sources /etc/apt/keyrings/warren.asc; }
+remove_repository() {
+    rm /etc/apt/sources.list.d/warren.sources /etc/apt/keyrings/warren.asc
+    apt-get clean
+}
