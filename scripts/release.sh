@@ -34,7 +34,7 @@ release_command() {
     # The URL is written into a script and into the configuration of apt and dnf, so it must be plain text in all three.
     [[ $url =~ ^https?://[][0-9A-Za-z.:-]+(/[0-9A-Za-z._~%+/-]*)?$ ]] ||
         die "--url must look like https://HOST/PATH, without credentials, a query or spaces"
-    [[ $url == https:* ]] || say "warning: install.sh holds the signing key, so serve a public release over HTTPS"
+    [[ $url == https:* ]] || say "warning: hosts get the public key from install.sh, so serve a release over HTTPS"
     need_commands gpg
     key=$(find_key "$key") || exit 1 # before the build, which takes minutes
 

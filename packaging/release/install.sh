@@ -181,6 +181,7 @@ $hold" /etc/pki/rpm-gpg/RPM-GPG-KEY-warren update_dnf
     "install_$format" </dev/null
     installed=$(/usr/bin/warren version)
     echo "$installed is installed."
+    [ -d /run/systemd/system ] || echo "This host has no systemd, so start or restart \`warren agent\` yourself."
     echo "On a new host, run \`warren init\` to create a cluster, or \`warren join -\` to join one."
     echo "The tutorial is in /usr/share/doc/warren/tutorial.md."
 }

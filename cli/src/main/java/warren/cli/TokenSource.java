@@ -43,7 +43,9 @@ final class TokenSource {
             String token = UserText.clean(UserText.decode(bytes));
             if (token.isEmpty()) {
                 throw new IOException(
-                        "no token: " + (source.equals("-") ? "stdin" : source) + " is empty");
+                        "no invitation or token: "
+                                + (source.equals("-") ? "stdin" : source)
+                                + " is empty");
             }
             return token;
         } finally {

@@ -254,7 +254,7 @@ final class CommandsTest {
     @Test
     void joinReportsAnEmptyStdinOrAMissingFile() {
         assertEquals(1, warren("join", "-"));
-        assertEquals("warren: no token: stdin is empty\n", err());
+        assertEquals("warren: no invitation or token: stdin is empty\n", err());
         assertEquals(1, warren("join", directory + "/nothing"));
         assertEquals("warren: no such file: " + directory + "/nothing (use - for stdin)\n", err());
         assertTrue(agent.requests().isEmpty());

@@ -3,6 +3,7 @@ package warren.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -16,6 +17,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +88,26 @@ class ControlClientTest {
                         () -> new ControlClient(directory.resolve("none.sock")).status());
         assertTrue(e.getMessage().contains("the agent is not running"), e.getMessage());
         assertTrue(e.getMessage().contains("warren agent"), e.getMessage());
+    }
+
+    /// `cat` never reaps the child that it inherits. A client that waits gives up only after 30 s.
+    @Test
+    void doesNotWaitForAnAgentThatIsAZombie() throws Exception {
+        Process parent = new ProcessBuilder("sh", "-c", "sleep 600 & echo $!; exec cat").start();
+        try {
+            String pid = parent.inputReader(StandardCharsets.UTF_8).readLine();
+            while (!Files.readString(Path.of("/proc/" + parent.pid() + "/comm")).equals("cat\n")) {
+                Thread.sleep(10);
+            }
+            ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
+            Files.writeString(directory.resolve("agent.lock"), pid);
+            var client = new ControlClient(directory.resolve("none.sock"));
+            assertTimeoutPreemptively(
+                    Duration.ofSeconds(25), () -> assertThrows(IOException.class, client::status));
+        } finally {
+            parent.descendants().forEach(ProcessHandle::destroyForcibly);
+            parent.destroyForcibly();
+        }
     }
 
     @Test

@@ -278,7 +278,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 String cluster = present.membership().cluster();
                 throw Refusal.of(
                         "this machine is a node of cluster " + cluster + " already",
-                        "`warren status` shows it");
+                        "`warren status` shows it; to create or join another cluster, run `warren leave` first");
             }
             Finding reason = startProblem;
             if (reason != null) {

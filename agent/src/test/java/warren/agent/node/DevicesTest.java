@@ -490,6 +490,20 @@ class DevicesTest {
     }
 
     @Test
+    void whySaysThatASendingDeviceIsSilentWithoutBlamingIt() throws IOException {
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));
+        connectFrom("198.51.100.7");
+        gateway.host().losePings(100);
+
+        var sending = gateway.daemon().call(Routes.WHY, new WhyRequest("laptop", "gateway"));
+        assertTrue(sending.good(), sending.verdict());
+        assertTrue(sending.steps().toString().contains("its tunnel has been off since then"));
+        String verdict =
+                gateway.daemon().call(Routes.WHY, new WhyRequest(null, "laptop")).verdict();
+        assertTrue(verdict.contains("does not answer pings"), verdict);
+    }
+
+    @Test
     void aDeviceExpiresEvenWhileTheAgentIsStopped() throws IOException {
         api().call(Routes.ADD_DEVICE, new DeviceRequest("short", null, null, null, false, 60L));
         api().call(Routes.ADD_DEVICE, new DeviceRequest("long", null, null, null, false, 600L));

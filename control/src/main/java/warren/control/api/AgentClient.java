@@ -97,11 +97,14 @@ public final class AgentClient {
         }
     }
 
-    /// Whether the agent's lock file names a running process.
+    /// Whether the agent's lock file names a running process. An agent that has exited has no
+    /// command, even while its parent has not yet reaped it.
     private boolean isStarting() {
         try {
             String holder = Files.readString(socket.resolveSibling(ControlClient.LOCK)).strip();
-            return ProcessHandle.of(Long.parseLong(holder)).isPresent();
+            return ProcessHandle.of(Long.parseLong(holder))
+                    .flatMap(it -> it.info().command())
+                    .isPresent();
         } catch (IOException | NumberFormatException _) {
             return false;
         }

@@ -60,19 +60,22 @@ public record DeviceChecks(
                     ProblemCode.DEVICE_UNREACHABLE.of(
                             title + " has not connected" + since, advice());
         } else if (testable) {
-            problem = ping(device, connected, target);
+            int replies = host.ping(device.address(), SMALL_PINGS, MOST, 0, PING_TIMEOUT);
+            if (replies == 0 && !target) {
+                return new State(
+                        connected + "; it ignores pings, or its tunnel has been off since then",
+                        null);
+            }
+            problem = diagnose(device, connected, replies);
         }
         return new State(connected, problem);
     }
 
-    private @Nullable Finding ping(Device device, String connected, boolean target) {
-        int replies = host.ping(device.address(), SMALL_PINGS, MOST, 0, PING_TIMEOUT);
+    private @Nullable Finding diagnose(Device device, String connected, int replies) {
         if (replies == 0) {
-            return target
-                    ? ProblemCode.DEVICE_UNREACHABLE.of(
-                            connected + ", but does not answer pings",
-                            "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets")
-                    : null;
+            return ProblemCode.DEVICE_UNREACHABLE.of(
+                    connected + ", but does not answer pings",
+                    "check that it is awake, that its tunnel is on, and that its firewall allows incoming packets");
         }
         if (replies < MOST) {
             return ProblemCode.DEVICE_UNREACHABLE.of(

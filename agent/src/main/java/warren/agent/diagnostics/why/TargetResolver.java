@@ -115,7 +115,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
             String addresses = String.join(", ", found.stream().map(IpAddress::toString).toList());
             throw Refusal.of(
                     found.size() + " containers are called " + wanted + ": " + addresses,
-                    "specify one by its address");
+                    "specify one by its own name or its address, which `warren containers` lists");
         }
         // After an address conflict, the address of a local container leads to another node.
         Container here = map.get().container(found.getFirst());
@@ -173,7 +173,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
                         .map(peer -> peer.record().name())
                         .toList();
         return Refusal.of(
-                "no node or container named " + wanted,
+                "no node or running container named " + wanted,
                 unreachable.isEmpty()
                         ? "see `warren peers` and `warren containers`, which also lists devices until they expire"
                         : "this node may lack the names of containers on %s, which it does not reach; see `warren status`"
