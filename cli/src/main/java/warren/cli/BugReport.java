@@ -45,11 +45,13 @@ final class BugReport {
                     "device list",
                     "secret status");
 
+    private static final Path STATE_DIRECTORY = AgentConfig.standard().stateDirectory();
+
     private static final List<String> HOST =
             List.of(
                     "systemctl list-units --all --no-pager warren*",
-                    "ls -l /var/lib/warren",
-                    "df -h /var/lib/warren /run",
+                    "ls -l " + STATE_DIRECTORY,
+                    "df -h /run " + STATE_DIRECTORY,
                     "free -m",
                     "ip -details -stats address",
                     "ip -4 route show table all",
