@@ -96,16 +96,14 @@ is_stale() {
         -newer "$root/target/built" -print -quit 2>/dev/null) ]]
 }
 
-# A commit changes no source file, so it does not make the build stale.
-update_commit() {
-    local file=$root/cli/target/dist/commit
-    [[ ! -w ${file%/*} ]] || { "$root/packaging/describe-commit" >"$file.$$" && mv -f "$file.$$" "$file"; }
-}
+# A source archive records its commit in a file.
+need_git_for_checkout() { [[ ! -e $root/.git ]] || need_commands git; }
 
 # Builds the product unless it is up to date. Of several that start at once one builds and the others wait.
 build_if_stale() {
     if ! is_stale; then
-        update_commit
+        # A commit changes no source file, so it does not make the build stale.
+        [[ ! -w $root/cli/target/dist ]] || "$root/packaging/record-commit" "$root/cli/target/dist"
         return 0
     fi
     if [[ ! -w $root ]]; then
@@ -132,7 +130,7 @@ build_product() {
     local log="$root/target/build.log" started=$SECONDS
     need_jdk
     need_commands mvn clang cmp find
-    [[ ! -e $root/.git ]] || need_commands git
+    need_git_for_checkout
     say "building; the first time this fetches libraries and takes a minute or two ($log)"
     begin_build
     # Without the checks of ./dev, whose compiler plugin takes two thirds of the time.

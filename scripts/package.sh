@@ -7,7 +7,7 @@ root=${root:?}
 
 # package_command [--quick|--release] [FORMAT...]
 package_command() {
-    local argument kind=release formats=() defaults=(deb rpm tar) for_release=''
+    local argument kind=full formats=() defaults=(deb rpm tar) for_release=''
     for argument; do
         case $argument in
             --quick) kind=quick ;;
@@ -19,7 +19,7 @@ package_command() {
     ((${#formats[@]} > 0)) || formats=("${defaults[@]}")
     if [[ $for_release ]]; then
         [[ $kind != quick ]] || die "--quick and --release cannot be combined"
-        [[ ! -e $root/.git ]] || need_commands git
+        need_git_for_checkout
         case $("$root/packaging/describe-commit") in
             *-dirty*) die "a release needs a clean checkout; see git status" ;;
             unknown*) die "a release needs a Git checkout, or a source archive from git archive" ;;
@@ -48,12 +48,12 @@ package_version() {
     if [[ $commit == unknown ]]; then echo "$version-$time"; else echo "$version-$time.g${commit/-/.}"; fi
 }
 
-# build_packages OUTPUT release|local|quick FORMAT...: replaces the directory OUTPUT once every format is built. Only a
-# release is compressed fully, which takes minutes. A quick package has no AOT caches.
+# build_packages OUTPUT full|local|quick FORMAT...: replaces the directory OUTPUT once every format is built. Only `full`
+# compresses fully, which takes minutes. A quick package has no AOT caches.
 build_packages() (
     output=$1 work=$root/target/packaging stage_options=() format_options=()
     [[ $2 != quick ]] || stage_options=(--quick)
-    [[ $2 == release ]] || format_options=(--fast-compression)
+    [[ $2 == full ]] || format_options=(--fast-compression)
     shift 2
     need_64_bit
     [[ $(userland_architecture) =~ ^(amd64|arm64)$ ]] || die "packages need an amd64 or arm64 machine"

@@ -100,7 +100,7 @@ final class PackageSetupTest {
 
                         echo 'exit 1' >packaging/stage
                         . "$PACKAGING/../scripts/package.sh"
-                        WARREN_JAVA_HOME=$root/fixture build_packages output release rpm
+                        WARREN_JAVA_HOME=$root/fixture build_packages output full rpm
                         """,
                 "could not stage");
     }
