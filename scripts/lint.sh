@@ -17,7 +17,15 @@ lint_scripts() (
 
 lint_c() { clang-tidy --quiet "$root"/agent/src/main/c/*.c; }
 
+# actionlint is pinned only for x86-64.
+can_lint_workflows() { [[ $(userland_architecture) == amd64 ]]; }
+
 lint_workflows() {
     local actionlint
     actionlint=$("$root/systemtest/conda-program" actionlint) && "$actionlint" "$root"/.github/workflows/*.yml
+}
+
+lint_command() {
+    need_commands shellcheck clang-tidy && lint_scripts && lint_c && need_node_modules && lint_javascript &&
+        if can_lint_workflows; then lint_workflows; fi
 }

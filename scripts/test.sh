@@ -93,7 +93,7 @@ test_project() {
     local modules maven_arguments
     if (need_commands shellcheck); then check shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
     if (need_commands clang-tidy); then check clang-tidy lint_c; else record_unavailable clang-tidy "not installed"; fi
-    if [[ $(userland_architecture) == amd64 ]]; then check actionlint lint_workflows; fi
+    if can_lint_workflows; then check actionlint lint_workflows; fi
     if (need_node_modules); then check "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
     step build build -DskipTests "$@" || return
     maven_arguments=(-Dspotless.check.skip=true "$@") # the build has checked the format
