@@ -3,6 +3,10 @@
 #
 # Creates and enters minimal Debian roots. Sourced after packaging/setup.sh.
 
+# What a root needs to run a node and `warren demo`.
+# shellcheck disable=SC2034 # for the scripts that source this
+node_packages=nftables,iproute2,tcpdump,iputils-ping,iperf3,wireguard-tools
+
 # run_mmdebstrap SUITE TARGET LOG [OPTION...]: TARGET is a directory or a .tar file.
 run_mmdebstrap() {
     local setting isolated=() options=("${@:4}") keyring=/usr/share/keyrings/debian-archive-keyring.gpg

@@ -6,6 +6,8 @@
 set -eEuo pipefail
 trap 'echo "FAILED ${BASH_SOURCE[0]:-}:$LINENO: $BASH_COMMAND" >&2' ERR
 trap 'journalctl --output=short-monotonic >journal' EXIT
+# shellcheck source=systemtest/assertions.sh
+. ./assertions.sh
 
 systemctl import-environment WARREN_JAVA_OPTS
 
@@ -22,18 +24,8 @@ steps() {
 
 not() { ! "$@"; }
 
-has() { grep -E "$@" >/dev/null; }
-
 # Fails if there is any input, and prints it.
 empty() { ! grep .; }
-
-await() {
-    local deadline=$((SECONDS + 120))
-    until "$@" >/dev/null 2>&1; do
-        ((SECONDS < deadline)) || { "$@"; return; }
-        sleep 1
-    done
-}
 
 # The second node has its own namespaces and its own copy of the program, and does not use systemd units.
 start_peer() {
