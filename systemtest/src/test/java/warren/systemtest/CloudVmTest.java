@@ -2,6 +2,7 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -37,7 +38,13 @@ final class CloudVmTest {
         b.startAgent();
         String invitation = vm.warren("invite").out();
         Command.Result refused = b.warrenReading(invitation, "join", "-");
-        assertTrue(refused.err().contains("holds only private addresses"), refused.err());
+        assertLinesMatch(
+                List.of(
+                        "warren: cannot join: the invitation's issuer did not answer: [^;]*",
+                        "  - start its agent and open that TCP port.*",
+                        "  - the invitation holds only private addresses.*",
+                        "  - if this network allows only HTTPS.*"),
+                refused.err().lines().toList());
         b.warrenReading(invitation, "join", "-", "--name", "b", "--via", "10.9.0.11").orFail();
         awaitTunnel(b, vm);
         assertTrue(b.warrenReading(invitation, "join", "-").out().contains("already a member"));

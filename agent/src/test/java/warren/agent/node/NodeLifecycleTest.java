@@ -104,7 +104,9 @@ class NodeLifecycleTest {
                         .encode();
         Daemon c = agents.new Agent("c").daemon();
         assertThrows(RefusedException.class, () -> c.join(new JoinRequest(token, "c", List.of())));
-        assertTrue(c.status().problems().getFirst().contains("only private addresses"));
+        String problem = c.status().problems().getFirst();
+        assertTrue(problem.contains("open that TCP port"), problem);
+        assertTrue(problem.contains("only private addresses"), problem);
         c.join(new JoinRequest(token, "c", List.of(), false, "192.168.0.2"));
         assertFalse(c.status().findings().stream().anyMatch(ProblemCode.JOIN_FAILED::matches));
     }
