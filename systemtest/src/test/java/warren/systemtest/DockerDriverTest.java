@@ -2,6 +2,7 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class DockerDriverTest {
     @AutoClose private static Lan lan;
     @AutoClose private static Docker docker;
     private static WarrenNode node;
+    private static String doctorBeforeEnabling;
 
     @BeforeAll
     static void startNode() throws IOException {
@@ -50,6 +52,7 @@ final class DockerDriverTest {
         docker.usePrivateMounts();
         docker.start("--host=" + HOST);
         node.init();
+        doctorBeforeEnabling = node.warren("doctor").orFail().out();
         node.warren("docker", "enable").orFail();
     }
 
@@ -147,6 +150,13 @@ final class DockerDriverTest {
             other.warren("leave", "--force").orFail();
             other.machine().close();
         }
+    }
+
+    @Test
+    void doctorSuggestsEnablingDockerUntilItIsEnabled() {
+        assertTrue(doctorBeforeEnabling.contains("`warren docker enable`"), doctorBeforeEnabling);
+        String now = node.warren("doctor").out();
+        assertFalse(now.contains("`warren docker enable`"), now);
     }
 
     @Test

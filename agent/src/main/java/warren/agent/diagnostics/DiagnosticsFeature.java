@@ -31,6 +31,7 @@ import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
+import warren.agent.problem.CheckResult;
 import warren.agent.websocket.EntryDialing;
 import warren.control.Explanation;
 import warren.control.api.Routes;
@@ -59,7 +60,8 @@ public final class DiagnosticsFeature implements Feature {
             Names names,
             FastPathStep fastPath,
             DeviceChecks devices,
-            Supplier<Admissions> admissions) {
+            Supplier<Admissions> admissions,
+            Supplier<@Nullable CheckResult> docker) {
         Host host = core.host();
         GossipLoop gossip = core.gossip();
         this.map = core.map();
@@ -86,7 +88,8 @@ public final class DiagnosticsFeature implements Feature {
                         joinPort, inspector, client, explainer, ping, matrix, rules, ruleList);
         var entryPoint = new EntryPointCheck(host, client, EntryDialing.proxies(core.config()));
         this.doctor =
-                new Doctor(core, names, client, health, fastPath::status, devices, entryPoint);
+                new Doctor(
+                        core, names, client, health, fastPath::status, devices, entryPoint, docker);
     }
 
     @Override

@@ -28,6 +28,7 @@ import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.agent.setting.Settings;
 import warren.agent.share.OwnDescriptions;
@@ -163,6 +164,21 @@ public final class DockerEngine implements AutoCloseable, Feature {
         }
         String problem = "Docker is enabled on this node, but is not running";
         return List.of(ProblemCode.DOCKER_DOWN.of(problem, "start Docker"));
+    }
+
+    /// A note for `doctor` if Docker is running but not enabled; otherwise null. That is not a
+    /// problem, because the node may connect only another engine's containers.
+    public @Nullable CheckResult notEnabled() {
+        try {
+            if (driver != null || docker.daemons().isEmpty()) {
+                return null;
+            }
+        } catch (IOException _) {
+            return null; // without /proc, other checks fail
+        }
+        return CheckResult.inconclusive(
+                "Docker",
+                "is running, but has no network `warren`; to create it, run `warren docker enable`");
     }
 
     public List<Finding> ignoredRules(List<Container> attached) {

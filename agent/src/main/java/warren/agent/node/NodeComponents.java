@@ -126,7 +126,8 @@ final class NodeComponents {
                         dataPlane.names,
                         dataPlane.fastPath,
                         devices.checks(),
-                        dataPlane.access::inForce);
+                        dataPlane.access::inForce,
+                        docker::notEnabled);
         features().forEach(feature -> feature.register(registry));
     }
 

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.device.Device;
 import warren.agent.device.gateway.DeviceChecks;
@@ -49,7 +50,8 @@ public record Doctor(
         HealthAssessor health,
         Supplier<FastPathStatus> fastPath,
         DeviceChecks devices,
-        EntryPointCheck entryPoint) {
+        EntryPointCheck entryPoint,
+        Supplier<@Nullable CheckResult> docker) {
     /// How many members are asked how they see this node.
     private static final int SAMPLED_PEERS = 3;
 
@@ -66,6 +68,7 @@ public record Doctor(
                 .noneMatch(each -> ProblemCode.impact(each) == ProblemCode.Impact.TUNNEL)) {
             test(report);
         }
+        Stream.ofNullable(docker.get()).forEach(report::add);
         return report.finish("this host and its network meet Warren's requirements");
     }
 
