@@ -66,7 +66,10 @@ final class RecoveryTest {
     @Test
     @Order(2)
     void everyNodeListsTheIdsOfTwoNodesWithOneName() throws IOException {
-        join(c);
+        c.startAgent();
+        String token = a.control().token().token();
+        String warnings = c.warrenReading(token, "join", "-", "--name", "twin").orFail().err();
+        assertTrue(warnings.contains("problem: 2 nodes are called twin: "), warnings);
         for (WarrenNode node : List.of(a, b, c)) {
             node.awaitAlivePeers(2);
         }
@@ -75,7 +78,7 @@ final class RecoveryTest {
         assertNotEquals(one, other);
         for (WarrenNode node : List.of(a, b, c)) {
             String status = node.warren("status").orFail().out();
-            assertTrue(status.contains("2 nodes are called twin: "), status);
+            assertEquals(1, Manual.find("(2 nodes are called twin): ", status).size(), status);
             assertTrue(status.contains(one) && status.contains(other), status);
         }
         assertEquals(
