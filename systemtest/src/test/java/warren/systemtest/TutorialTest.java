@@ -107,7 +107,9 @@ final class TutorialTest {
                         .orFail()
                         .out();
         // While both replicas run, either may answer.
-        boolean either = "hello from web-a\n".equals(step.output());
+        boolean either =
+                step.script().contains("http://web.warren.internal")
+                        && "hello from web-a\n".equals(step.output());
         return either ? output.replace("web-b", "web-a") : output;
     }
 
