@@ -148,8 +148,9 @@ final class DemoTest {
         assertEquals(List.of(), children(Path.of(System.getProperty("java.io.tmpdir")), prefix));
         assertEquals(List.of(), processes());
         assertEquals(List.of(), mountPoints.stream().filter(Files::exists).toList());
-        String groups = "find /sys/fs/cgroup -name " + prefix + "*";
-        assertEquals("", Command.run(groups.split(" ")).orFail().out());
+        // Lists only the top of each hierarchy, because other tests' cgroups come and go.
+        String groups = "ls -d /sys/fs/cgroup/$0* /sys/fs/cgroup/*/$0*";
+        assertEquals("", Command.run("sh", "-c", groups, prefix).out());
     }
 
     private List<String> processes() {

@@ -100,9 +100,14 @@ final class DemoDocker {
     /// Cgroups belong to the host, and can be removed once their processes have exited. A busy one
     /// stays: it may belong to a demo in another PID namespace.
     static void removeGroups(String prefix) throws IOException, InterruptedException {
-        String find =
-                "find /sys/fs/cgroup -ignore_readdir_race -depth -path \"*/$0*\" -type d"
-                        + " -exec rmdir --ignore-fail-on-non-empty {} +";
-        Tool.run(List.of("sh", "-c", find, prefix));
+        // Searches only its own cgroups, because `find` fails if another one disappears under it.
+        String script =
+                """
+                for group in /sys/fs/cgroup/"$0"* /sys/fs/cgroup/*/"$0"*; do
+                  [ ! -d "$group" ] ||
+                    find "$group" -depth -type d -exec rmdir --ignore-fail-on-non-empty {} + || exit
+                done
+                """;
+        Tool.run(List.of("sh", "-c", script, prefix));
     }
 }
