@@ -56,7 +56,7 @@ public final class Containerd {
     public Running run(String name, String... command) {
         List<String> line =
                 new ArrayList<>(List.of("ctr", ADDRESS, "run", "--cni", "--rm", "--null-io"));
-        line.addAll(List.of("--cgroup", "")); // a cgroup would be left behind on the host
+        line.addAll(List.of("--cgroup", machine.cgroupParent("containerd") + "/" + name));
         for (String folder : List.of("/bin", "/lib", "/lib64", "/usr")) {
             line.addAll(
                     List.of(

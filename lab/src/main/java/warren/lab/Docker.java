@@ -8,21 +8,18 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A machine's own Docker daemon. Its files disappear with the machine. Its cgroups belong to the
-/// host, and [#close] removes them.
+/// A machine's own Docker daemon. Its files and cgroups disappear with the machine.
 ///
 /// It is the newest Docker that Debian has, or 20.10 with `-Dwarren.docker=20.10`. `docker` and
 /// `docker compose` are on the machine's `PATH`.
 public final class Docker implements AutoCloseable {
     private final Machine machine;
-    private final String group;
     private @Nullable Running daemon;
     private boolean hasEmptyImage;
     private List<String> wrapper = List.of();
 
     public Docker(Machine machine) {
         this.machine = machine;
-        this.group = Cgroups.name("docker", machine);
         // dockerd writes here regardless of its options.
         machine.sh("mkdir -p /etc/docker; mount -t tmpfs docker /etc/docker");
         String programs =
@@ -50,7 +47,7 @@ public final class Docker implements AutoCloseable {
                         "--exec-root=/run/docker",
                         "--storage-driver=vfs",
                         "--userland-proxy=false",
-                        "--cgroup-parent=/" + group));
+                        "--cgroup-parent=" + machine.cgroupParent("docker")));
         line.addAll(List.of(options));
         int logged = daemon == null ? 0 : daemon.output().length();
         Running dockerd =
@@ -152,10 +149,9 @@ public final class Docker implements AutoCloseable {
         return docker(line.toArray(String[]::new));
     }
 
-    /// Also closes the machine, since a cgroup can be removed only after its processes exit.
+    /// Closes the machine.
     @Override
     public void close() {
         machine.close();
-        Cgroups.remove(group);
     }
 }

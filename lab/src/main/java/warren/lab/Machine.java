@@ -47,6 +47,7 @@ public final class Machine implements AutoCloseable {
     private final String name;
     private final Process holder;
     private final long pid;
+    private final Cgroups cgroups;
     private final Map<String, String> environment = new ConcurrentHashMap<>();
 
     public Machine(String name) {
@@ -64,6 +65,7 @@ public final class Machine implements AutoCloseable {
             throw new LabException("unshare: " + e.getMessage(), e);
         }
         pid = holder.children().findFirst().orElseThrow().pid();
+        cgroups = new Cgroups(pid);
     }
 
     /// Connects two machines by an Ethernet cable. Its ends are new interfaces, which are down.
@@ -87,6 +89,11 @@ public final class Machine implements AutoCloseable {
     /// The process id of the machine's first process, as seen from this JVM.
     public long pid() {
         return pid;
+    }
+
+    /// See [Cgroups#parent].
+    String cgroupParent(String engine) {
+        return cgroups.parent(engine);
     }
 
     /// The machine's network namespace, which a thread can enter.
@@ -196,5 +203,6 @@ public final class Machine implements AutoCloseable {
         }
         // `unshare` exits after the first process, which exits after all others.
         holder.onExit().join();
+        cgroups.remove();
     }
 }

@@ -19,11 +19,9 @@ public final class Podman implements AutoCloseable {
             """;
 
     private final Machine machine;
-    private final String group;
 
     public Podman(Machine machine) {
         this.machine = machine;
-        this.group = Cgroups.name("podman", machine);
         machine.write("/run/containers.conf", CONFIGURATION);
         CniPlugins.own(machine);
         machine.sh("mkdir -p /run/rootfs/tmp");
@@ -48,7 +46,7 @@ public final class Podman implements AutoCloseable {
     /// @param options options of `podman run`
     public void run(String name, List<String> options, String... command) {
         List<String> line = new ArrayList<>(List.of("run", "--detach", "--name", name));
-        line.add("--cgroup-parent=/" + group);
+        line.add("--cgroup-parent=" + machine.cgroupParent("podman"));
         line.addAll(options);
         for (String folder : List.of("/bin", "/lib", "/lib64", "/usr")) {
             line.addAll(List.of("--volume", folder + ":" + folder + ":ro"));
@@ -64,10 +62,9 @@ public final class Podman implements AutoCloseable {
         return podman(line.toArray(String[]::new));
     }
 
-    /// Also closes the machine, since a cgroup can be removed only after its processes exit.
+    /// Closes the machine.
     @Override
     public void close() {
         machine.close();
-        Cgroups.remove(group);
     }
 }
