@@ -20,10 +20,13 @@ final class Redaction {
                             // A WireGuard key in base64 or hex.
                             "[A-Za-z0-9+/]{43}=",
                             "\\p{XDigit}{64,}",
-                            // A proxy variable that systemd complains about, split at a blank.
-                            "(?i:(?<=_proxy=|invalid environment assignment))[^\\n]+",
                             // USER:PASSWORD before an @, with or without a scheme.
                             "(?<!\\S)[^\\s:]*+:\\S*(?=@)"));
+
+    /// A proxy variable, or the part after a blank that systemd complains about. It is hidden
+    /// first, because [#SECRET] could match its name and leave the rest of its value.
+    private static final Pattern PROXY_VARIABLE =
+            Pattern.compile("(?i)(?<=_proxy=|invalid environment assignment)[^\\n]+");
 
     /// The agent quotes the invalid lines of its configuration, which may be any part of a
     /// password.
@@ -38,9 +41,10 @@ final class Redaction {
     private Redaction() {}
 
     static String apply(String text) {
-        String withoutLines =
-                INVALID_SETTINGS.matcher(text).replaceAll(found -> lineNumbers(found.group()));
-        return CONTROL.matcher(SECRET.matcher(withoutLines).replaceAll(HIDDEN)).replaceAll("?");
+        String safe = INVALID_SETTINGS.matcher(text).replaceAll(it -> lineNumbers(it.group()));
+        safe = PROXY_VARIABLE.matcher(safe).replaceAll(HIDDEN);
+        safe = SECRET.matcher(safe).replaceAll(HIDDEN);
+        return CONTROL.matcher(safe).replaceAll("?");
     }
 
     private static String lineNumbers(String problems) {

@@ -53,6 +53,7 @@ final class RedactionTest {
                 "-----BEGIN EC PRIVATE KEY-----abc-----END EC PRIVATE KEY-----. | (hidden).",
                 "Invalid environment assignment, ignoring: horse@proxy | Invalid environment assignment(hidden)",
                 "in HTTPS_PROXY=http://me:correct horse@proxy | in HTTPS_PROXY=(hidden)",
+                "in HTTPS_PROXY=http://me:p@ss word@proxy | in HTTPS_PROXY=(hidden)",
                 "invalid settings: line 2: a\u0085b | invalid settings: line 2 (hidden)",
                 "a -----BEGIN PRIVATE KEY-----abc | a (hidden)",
                 "a\u001b[2Jb | a?[2Jb"
