@@ -114,8 +114,10 @@
             sleep 5
         done
         printf '%s\n' "$output" | grep -E '^[EW]:' >&2 || true
-        # After an error, apt still knows the repository from an earlier update.
-        ! printf '%s\n' "$output" | grep '^Err:' | grep -qF " $url " && apt-cache policy | grep -q 'o=Warren,'
+        # After an error, apt still knows the repository from an earlier update. After a redirect, only the
+        # warning has this URL.
+        ! printf '%s\n' "$output" | grep -E '^(Err:|[EW]: Failed to fetch )' | grep -qF -e " $url " -e " $url/dists/" &&
+            apt-cache policy | grep -q 'o=Warren,'
     }
 
     # keep_held_version HOW_TO_RELEASE
@@ -145,7 +147,9 @@ Signed-By: /etc/apt/keyrings/warren.asc" /etc/apt/keyrings/warren.asc update_apt
     # Without skip_if_unavailable, an outage of this repository would block the host's other updates.
     # packaging/release/publish writes the same settings to the release's warren.repo.
     install_rpm() {
-        hold=$(grep '^exclude' /etc/yum.repos.d/warren.repo 2>/dev/null) || hold=
+        excluded=$(grep '^exclude' /etc/yum.repos.d/warren.repo 2>/dev/null) || excluded=
+        # A line that excludes only some versions is not a hold.
+        hold=$(printf '%s\n' "$excluded" | grep -E '[=, ](warren[*]?|[*])([, ]|$)') || hold=
         add_repository /etc/yum.repos.d/warren.repo "[warren]
 name=Warren
 baseurl=$url
@@ -153,7 +157,7 @@ gpgcheck=1
 repo_gpgcheck=1
 gpgkey=file:///etc/pki/rpm-gpg/RPM-GPG-KEY-warren
 skip_if_unavailable=True
-$hold" /etc/pki/rpm-gpg/RPM-GPG-KEY-warren update_dnf
+$excluded" /etc/pki/rpm-gpg/RPM-GPG-KEY-warren update_dnf
         if [ -n "$hold" ] && rpm -q warren >/dev/null; then
             keep_held_version "remove '$hold' from /etc/yum.repos.d/warren.repo"
         elif [ -z "$version" ] && rpm -q warren >/dev/null; then

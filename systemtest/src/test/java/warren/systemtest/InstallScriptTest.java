@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.lab.Command;
 import warren.lab.Machine;
 
@@ -137,12 +138,30 @@ final class InstallScriptTest {
     }
 
     /// apt still lists the repository, from the previous update.
-    @Test
-    void anUnreadableRepositoryLeavesThePreviousFilesInPlace() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Err:1 https://example.com/warren stable InRelease",
+                "Err:1 https://redirected.example.com stable InRelease\nW: Failed to fetch https://example.com/warren/dists/stable/InRelease  BADSIG"
+            })
+    void anUnreadableRepositoryLeavesThePreviousFilesInPlace(String error) {
         host.sh("mkdir -p /etc/apt/sources.list.d /etc/apt/keyrings; echo previous | tee " + FILES);
-        mock("apt-get", "echo 'Err:1 https://example.com/warren stable InRelease'");
+        mock("apt-get", "echo '" + error + "'");
         assertRefused("", "cannot read or verify the repository");
         assertEquals("previous\nprevious\n", host.sh("cat " + FILES));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"warren, 0", "'other,warren*', 0", "warren-0.2.1*, 1", "'', 1"})
+    void keepsDnfsExclusionsAndUpgradesUnlessTheyCoverAllVersions(String excluded, int upgrades) {
+        system("fedora", "", "43", "x86_64", 64);
+        mock("rpm", "");
+        String line = "excludepkgs=" + excluded + "\n";
+        host.sh("mkdir /etc/yum.repos.d");
+        host.write("/etc/yum.repos.d/warren.repo", line);
+        install("").orFail();
+        assertEquals(upgrades, installations().size());
+        assertTrue(host.sh("cat /etc/yum.repos.d/warren.repo").endsWith(line));
     }
 
     @Test
