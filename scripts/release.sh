@@ -9,13 +9,15 @@ release_usage='usage: ./dev release --key KEY --url URL [--output DIRECTORY] [--
 
 # find_key NAME: prints the fingerprint of the only secret key of that name, if every supported system can verify it.
 find_key() {
-    local keys validity bits algorithm capabilities fingerprint
+    local keys validity bits algorithm capabilities secret fingerprint
     keys=$(gpg --batch --with-colons --list-secret-keys -- "$1" 2>/dev/null |
-        awk -F : '$1 == "sec" { key = $2 " " $3 " " $4 " " $12 } $1 == "fpr" && key { print key, $10; key = "" }') || true
+        awk -F : '$1 == "sec" { key = $2 " " $3 " " $4 " " $12 " " ($15 == "#" ? "offline" : "here") }
+            $1 == "fpr" && key { print key, $10; key = "" }') || true
     [[ $keys ]] || die "GnuPG has no secret key named $1; import it with gpg --import FILE, and pass its fingerprint"
     [[ $keys != *$'\n'* ]] || die "several secret keys are named $1; pass a fingerprint"
-    read -r validity bits algorithm capabilities fingerprint <<<"$keys"
+    read -r validity bits algorithm capabilities secret fingerprint <<<"$keys"
     [[ $validity != [eri] && $capabilities == *s* ]] || die "the key $1 has expired, is revoked, or can sign only with a subkey"
+    [[ $secret == here ]] || die "GnuPG has only the subkeys of $1; releases are signed with the primary key, so import that"
     # Algorithm 1 is RSA, which every build of RPM and apt verifies.
     ((algorithm == 1 && bits >= 3072)) || die "the key $1 must be an RSA key of at least 3072 bits"
     echo "$fingerprint"

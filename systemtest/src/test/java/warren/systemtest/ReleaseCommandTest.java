@@ -27,6 +27,9 @@ final class ReleaseCommandTest {
             key ours rsa3072; key theirs rsa3072; key curved ed25519
             ours=$(gpg --with-colons --list-keys ours | awk -F : '$1 == "fpr" { print $10 }')
             gpg --quiet --batch --passphrase '' --quick-add-key $ours ed25519 sign
+            key offline rsa3072; stub=$(gpg --with-colons --list-keys offline | awk -F : '$1 == "fpr" { print $10 }')
+            gpg --quiet --batch --passphrase '' --quick-add-key $stub ed25519 sign
+            gpg --quiet --batch --yes --delete-secret-keys "$stub!"
             for package in 0.9.0-1:amd64 0.9.0-1:arm64 0.10.0-2:amd64 0.10.0-2:arm64; do
               version=${package%:*} architecture=${package#*:}
               mkdir -p tree/DEBIAN $version-$architecture
@@ -134,6 +137,7 @@ final class ReleaseCommandTest {
             value = {
                 "--key nobody, has no secret key",
                 "--key curved, must be an RSA key",
+                "--key offline, has only the subkeys",
                 "--url example.com, --url must look like",
                 "--url \"https://example.com/';id;'\", --url must look like",
                 "--url https://me:secret@example.com, --url must look like",
