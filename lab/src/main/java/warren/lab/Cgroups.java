@@ -9,7 +9,7 @@ final class Cgroups {
     private static final String REMOVE =
             """
             for group in /sys/fs/cgroup/"$0"* /sys/fs/cgroup/*/"$0"*; do
-                [ ! -d "$group" ] || find "$group" -depth -type d -exec rmdir {} +
+                [ ! -d "$group" ] || find "$group" -depth -type d -exec rmdir {} + || exit
             done
             """;
 
@@ -30,7 +30,7 @@ final class Cgroups {
     void remove() {
         if (used) {
             used = false;
-            Command.run("sh", "-c", REMOVE, prefix);
+            Command.run("sh", "-c", REMOVE, prefix).orFail();
         }
     }
 }
