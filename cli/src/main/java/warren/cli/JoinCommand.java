@@ -111,9 +111,8 @@ final class JoinCommand {
         return Exit.DONE;
     }
 
-    /// If no member answers, the cause is unknown, and the agent suggests several remedies. They
-    /// are
-    /// printed as a list.
+    /// If no member answers, the cause is unknown, so the agent suggests several remedies. Prints
+    /// them as a list.
     ///
     /// @throws RefusedException if the failure is of another kind
     private static int printRemedies(RefusedException failure, Console console)
