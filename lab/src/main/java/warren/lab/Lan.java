@@ -71,7 +71,8 @@ public final class Lan implements AutoCloseable {
 
     @Override
     public void close() {
-        machines.forEach(Machine::close);
-        bridge.close();
+        try (bridge) {
+            Resources.closeAll(machines);
+        }
     }
 }

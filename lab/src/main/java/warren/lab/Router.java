@@ -66,7 +66,8 @@ public final class Router implements AutoCloseable {
 
     @Override
     public void close() {
-        machines.forEach(Machine::close);
-        router.close();
+        try (router) {
+            Resources.closeAll(machines);
+        }
     }
 }

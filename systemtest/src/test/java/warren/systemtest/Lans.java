@@ -4,6 +4,7 @@ package warren.systemtest;
 import java.util.ArrayList;
 import java.util.List;
 import warren.lab.Lan;
+import warren.lab.Resources;
 
 /// LANs that are closed together.
 final class Lans implements AutoCloseable {
@@ -18,6 +19,6 @@ final class Lans implements AutoCloseable {
 
     @Override
     public void close() {
-        all.forEach(Lan::close);
+        Resources.closeAll(all);
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import warren.bench.tunnel.Origin;
+import warren.lab.Resources;
 import warren.lab.Wiring;
 
 /// `./dev bench containers`: throughput, latency and connection rate between containers on two
@@ -57,7 +58,7 @@ public final class ContainerBenchmark {
                 System.out.print(WithWebSocket.latencyUnderLoad());
             }
         } finally {
-            all.forEach(TwoHosts::close);
+            Resources.closeAll(all);
         }
     }
 

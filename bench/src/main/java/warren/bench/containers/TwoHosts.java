@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 import warren.bench.tunnel.Cable;
 import warren.bench.tunnel.Iperf;
 import warren.lab.Await;
-import warren.lab.LabException;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.ProcessCost;
+import warren.lab.Resources;
 import warren.lab.Wiring;
 
 /// Two connected machines with one container each. Usually they share a LAN:
@@ -143,16 +143,6 @@ record TwoHosts(
 
     @Override
     public void close() {
-        LabException failure = null;
-        for (AutoCloseable part : parts) {
-            try {
-                part.close();
-            } catch (Exception e) {
-                failure = new LabException(name + ": " + e.getMessage(), e);
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
+        Resources.closeAll(parts);
     }
 }

@@ -14,6 +14,7 @@ import warren.lab.Laptop;
 import warren.lab.Machine;
 import warren.lab.Nat;
 import warren.lab.Office;
+import warren.lab.Resources;
 import warren.lab.WarrenNode;
 import warren.systemtest.Dist;
 import warren.systemtest.WebProxies;
@@ -133,7 +134,8 @@ final class Testbed implements AutoCloseable {
     @Override
     public void close() {
         applications.values().forEach(Application::close);
-        offices.forEach(Office::close);
-        internet.close();
+        try (internet) {
+            Resources.closeAll(offices);
+        }
     }
 }
