@@ -8,8 +8,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -147,14 +150,21 @@ final class DemoTest {
         assertEquals(List.of(), children(Path.of(System.getProperty("java.io.tmpdir")), prefix));
         assertEquals(List.of(), processes());
         assertEquals(List.of(), mountPoints.stream().filter(Files::exists).toList());
-        // Lists only the top of each hierarchy, because other tests' cgroups come and go.
-        Path cgroups = Path.of("/sys/fs/cgroup");
-        assertEquals(List.of(), children(cgroups, prefix));
-        if (!Files.exists(cgroups.resolve("cgroup.controllers"))) { // cgroup v1
-            for (Path hierarchy : children(cgroups, "")) {
-                assertEquals(List.of(), children(hierarchy, prefix));
+        assertEquals(List.of(), cgroups(prefix));
+    }
+
+    /// Searches two levels, because cgroup v1 has a directory for each controller.
+    private static List<Path> cgroups(String prefix) throws IOException {
+        Path root = Path.of("/sys/fs/cgroup");
+        List<Path> found = new ArrayList<>(children(root, prefix));
+        for (Path child : children(root, "")) {
+            try {
+                found.addAll(children(child, prefix));
+            } catch (NotDirectoryException | NoSuchFileException _) {
+                // A control file, or another test's cgroup that has just been removed.
             }
         }
+        return found;
     }
 
     private List<String> processes() {
