@@ -39,14 +39,13 @@ final class BridgeParityTest {
     private static final List<UpstreamDns> upstreams = new ArrayList<>();
 
     @AutoClose private static DockerCluster cluster;
-    private static Docker plain;
     private static Deployment bridge;
     private static Deployment warren;
 
     @BeforeAll
     static void startHosts() {
         cluster = new DockerCluster(Dist.launcher(), ParityScenarios.DOCKERD_OPTIONS);
-        plain = new Docker(cluster.addHost("plain", 3));
+        Docker plain = new Docker(cluster.addHost("plain", 3));
         upstreams.add(Upstreams.onGateway(cluster));
         upstreams.add(Upstreams.start(cluster.gateway, "fd09::9", Upstreams.EXTERNAL));
         upstreams.add(

@@ -40,7 +40,6 @@ final class BugReportTest {
             new ArrayList<>(List.of(PASSWORD, SHARED, "sharedlabel", "SHAREDVARIABLE"));
 
     @AutoClose private static Lan lan;
-    private static Docker docker;
     private static WarrenNode node;
     private static Machine machine;
 
@@ -55,7 +54,7 @@ final class BugReportTest {
                 "proxy = http://me:" + PASSWORD + "@10.9.0.9:3128",
                 "discovery = warren",
                 "websocket = 443");
-        docker = new Docker(machine);
+        Docker docker = new Docker(machine);
         docker.start();
         node.init();
         node.warren("docker", "enable").orFail();

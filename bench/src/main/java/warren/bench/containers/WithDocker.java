@@ -26,7 +26,8 @@ final class WithDocker {
         String addresses = "--subnet=10.100.0.0/24 --ip-range=10.100.0.128/25";
         String create = "network create --driver=overlay --attachable " + addresses + " warren";
         a.docker(create.split(" ", -1)).orFail();
-        return withContainers(hosts, a, b);
+        runContainers(hosts, a, b);
+        return hosts;
     }
 
     /// A user-defined bridge on one machine.
@@ -34,13 +35,15 @@ final class WithDocker {
         TwoHosts hosts = TwoHosts.single("Docker's bridge driver");
         Docker docker = start(hosts.a());
         docker.docker("network", "create", "--subnet=10.100.0.0/24", "warren").orFail();
-        return withContainers(hosts, docker, docker);
+        runContainers(hosts, docker, docker);
+        return hosts;
     }
 
     /// Adds Docker containers to nodes that have none yet.
     static TwoHosts warren(TwoHosts nodes) {
         Docker a = enable(nodes.a());
-        return withContainers(nodes, a, nodes.b().equals(nodes.a()) ? a : enable(nodes.b()));
+        runContainers(nodes, a, nodes.b().equals(nodes.a()) ? a : enable(nodes.b()));
+        return nodes;
     }
 
     private static Docker enable(Machine node) {
@@ -55,10 +58,9 @@ final class WithDocker {
         return docker;
     }
 
-    private static TwoHosts withContainers(TwoHosts hosts, Docker a, Docker b) {
+    private static void runContainers(TwoHosts hosts, Docker a, Docker b) {
         run(a, hosts.a(), "ca", TwoHosts.CA);
         run(b, hosts.b(), "cb", TwoHosts.CB);
-        return hosts;
     }
 
     /// Also names the container's namespace for `ip netns`.
