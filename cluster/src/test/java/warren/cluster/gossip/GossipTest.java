@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
@@ -31,7 +34,7 @@ final class GossipTest {
     private final Identity peer = Nodes.identity(2);
     private final Identity third = Nodes.identity(3);
     private final List<ClusterSecret> secrets = List.of(Nodes.secret(1));
-    private final NodeRecord own = Nodes.record(self, "own", 5);
+    private final NodeRecord own = Nodes.record(self, "own", 5, Nodes.claim("10.100.1.0/24", 1));
     private final NodeRecord peerRecord = Nodes.record(peer, "peer", 1);
     private final IpAddress peerAddress = NodeAddress.of(Nodes.CLUSTER, peer.id());
     private final Recorder recorder = new Recorder();
@@ -306,6 +309,27 @@ final class GossipTest {
     }
 
     @Test
+    void aNodeWhoseNewClaimOverlapsOursIsSentOurRecordOnce() {
+        Claim elsewhere = Nodes.claim("10.100.2.0/24", 2);
+        Claim overlapping = Nodes.claim("10.100.1.7/32", 3);
+        learnThird(MemberState.ALIVE, 1);
+        learnClaimsOfThird(2, elsewhere);
+        assertEquals(List.of(), recorder.receivers);
+
+        learnClaimsOfThird(3, overlapping, elsewhere);
+        assertEquals(List.of(third.id()), recorder.receivers);
+        assertEquals(List.of(GossipLayout.GOSSIP), recorder.types());
+        byte[] sent = recorder.sent.getFirst();
+        assertArrayEquals(
+                GossipUpdate.node(own, MemberState.ALIVE, 1),
+                Arrays.copyOfRange(
+                        sent, GossipLayout.HEADER_LENGTH, sent.length - GossipLayout.MAC_LENGTH));
+
+        learnClaimsOfThird(4, overlapping);
+        assertEquals(List.of(third.id()), recorder.receivers, "the overlap is not new");
+    }
+
+    @Test
     void twentyThousandHostileDatagramsChangeNothing() {
         Random random = new Random(5);
         byte[] valid = seal(GossipLayout.GOSSIP, GossipUpdate.node(own, MemberState.DEAD, 1));
@@ -359,6 +383,11 @@ final class GossipTest {
         receive(
                 GossipLayout.GOSSIP,
                 GossipUpdate.node(Nodes.record(third, "third", 1), state, incarnation));
+    }
+
+    private void learnClaimsOfThird(long sequence, Claim... claims) {
+        NodeRecord record = Nodes.record(third, "third", sequence, claims);
+        receive(GossipLayout.GOSSIP, GossipUpdate.node(record, MemberState.ALIVE, 1));
     }
 
     private void receive(int type, byte[] body) {
