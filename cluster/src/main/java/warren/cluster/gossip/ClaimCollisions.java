@@ -17,8 +17,8 @@ final class ClaimCollisions {
         this.sender = context.sender();
     }
 
-    /// Call after the peer's record may have been replaced. Only new claims count, because an
-    /// overlap can be permanent: for example, a fixed address inside another node's block.
+    /// Call after the peer's record has been replaced. Only new claims count, because an overlap
+    /// can be permanent: for example, a fixed address inside another node's block.
     void check(MemberEntry peer, NodeRecord previous, long nowNanos) {
         List<Claim> known = previous.content().claims();
         boolean collides =

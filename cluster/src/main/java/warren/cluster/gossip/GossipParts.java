@@ -4,6 +4,7 @@ package warren.cluster.gossip;
 import java.util.List;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.secret.ClusterSecret;
 
@@ -29,6 +30,11 @@ final class GossipParts {
         }
 
         @Override
+        public void replaced(MemberEntry entry, NodeRecord previous) {
+            collisions.check(entry, previous, context.timers().now());
+        }
+
+        @Override
         public void died(MemberEntry entry) {
             expiry.died(entry);
         }
@@ -51,6 +57,7 @@ final class GossipParts {
     final NameExchange names;
     final NetworkExchange networks;
     final InitialSync initialSync;
+    final ClaimCollisions collisions;
     final Recovery recovery;
     final MemberImport memberImport;
     final Secrets secrets;
@@ -77,6 +84,7 @@ final class GossipParts {
         this.names = new NameExchange(context, identity, verifier, antiEntropy, watcher);
         this.networks = new NetworkExchange(context);
         this.initialSync = new InitialSync(context, detector, antiEntropy);
+        this.collisions = new ClaimCollisions(context);
         this.recovery = new Recovery(context, table, deadProbes);
         this.memberImport = new MemberImport(context, table, rollCalls, detector);
         this.secrets = new Secrets(context, table, memberImport, held);

@@ -63,6 +63,9 @@ final class MemberTable {
         /// A node is now alive that was unknown, dead or forgotten before, or that had left.
         void appeared(MemberEntry entry);
 
+        /// A node's record has replaced `previous`.
+        void replaced(MemberEntry entry, NodeRecord previous);
+
         /// A node has died, or is dead and has a record that is new here.
         void died(MemberEntry entry);
 
@@ -463,6 +466,7 @@ final class MemberTable {
 
     private void replace(
             MemberEntry entry, KnownNode node, NodeId by, Origin origin, long nowNanos) {
+        NodeRecord previous = entry.record;
         entry.record = node.record();
         entry.incarnation = 0;
         entry.disputedIncarnation = 0;
@@ -486,6 +490,7 @@ final class MemberTable {
         }
         if (origin == Origin.RUMOUR) {
             spreadRecord(entry);
+            watcher.replaced(entry, previous);
         }
     }
 

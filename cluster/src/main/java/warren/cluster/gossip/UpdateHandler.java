@@ -13,24 +13,20 @@ import warren.cluster.node.RecordJudge;
 /// budget. Confined to the gossip loop.
 final class UpdateHandler {
     private final RecordJudge verifier;
-    private final Roster roster;
     private final MemberTable table;
     private final Secrets secrets;
     private final AntiEntropy antiEntropy;
     private final RollCalls rollCalls;
     private final NameExchange names;
-    private final ClaimCollisions collisions;
     private final UnreadableLog unreadable;
 
     UpdateHandler(GossipParts parts, RecordJudge verifier) {
         this.verifier = verifier;
-        this.roster = parts.context.roster();
         this.table = parts.table;
         this.secrets = parts.secrets;
         this.antiEntropy = parts.antiEntropy;
         this.rollCalls = parts.rollCalls;
         this.names = parts.names;
-        this.collisions = new ClaimCollisions(parts.context);
         this.unreadable = parts.unreadable;
     }
 
@@ -72,17 +68,12 @@ final class UpdateHandler {
             if (!(verifier.parse(node.record()) instanceof NodeRecord record)) {
                 unreadable.add(from.id, Unreadable.Kind.RECORD, node.about(), nowNanos);
             } else if (record.id().equals(node.about())) {
-                learn(from, new KnownNode(record, node.state(), node.incarnation()), nowNanos);
+                table.learn(
+                        new KnownNode(record, node.state(), node.incarnation()),
+                        from.id,
+                        MemberTable.Origin.RUMOUR,
+                        nowNanos);
             }
-        }
-    }
-
-    private void learn(MemberEntry from, KnownNode node, long nowNanos) {
-        MemberEntry peer = roster.get(node.record().id());
-        NodeRecord previous = peer == null ? null : peer.record;
-        table.learn(node, from.id, MemberTable.Origin.RUMOUR, nowNanos);
-        if (peer != null && previous != null) {
-            collisions.check(peer, previous, nowNanos);
         }
     }
 }

@@ -147,6 +147,11 @@ final class MemberTableTest {
         }
 
         @Override
+        public void replaced(MemberEntry entry, NodeRecord previous) {
+            // no claims collide
+        }
+
+        @Override
         public void died(MemberEntry entry) {
             // no node is ephemeral
         }
