@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import warren.bench.tunnel.Cable;
 import warren.bench.tunnel.Iperf;
 import warren.lab.Await;
+import warren.lab.LabException;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.ProcessCost;
@@ -143,6 +144,10 @@ record TwoHosts(
 
     @Override
     public void close() {
-        Resources.closeAll(parts);
+        try {
+            Resources.closeAll(parts);
+        } catch (LabException e) {
+            throw new LabException(name + ": " + e.getMessage(), e);
+        }
     }
 }

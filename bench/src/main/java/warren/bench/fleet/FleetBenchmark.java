@@ -15,6 +15,7 @@ import warren.bench.fleet.Testbed.Usage;
 import warren.bench.fleet.members.FleetLayout;
 import warren.control.ControlClient;
 import warren.lab.Footprint;
+import warren.lab.Resources;
 
 /// `./dev bench fleet`: measures one real node in clusters of several sizes, and compares each
 /// figure with its target. All clusters run side by side, and only one is disturbed at a time.
@@ -64,7 +65,7 @@ public final class FleetBenchmark {
             sizes.forEach(size -> testbeds.add(new Testbed(launcher, size)));
             System.out.print("\n" + new FleetBenchmark(testbeds).run());
         } finally {
-            testbeds.forEach(Testbed::close);
+            Resources.closeAll(testbeds);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import warren.lab.LabException;
+import warren.lab.Resources;
 
 /// Measures every contender once. Each gets new machines. Each test then runs on all of them in
 /// turn, while the others wait. A failed test is reported on `err`, and its results are missing.
@@ -45,7 +46,7 @@ final class Round {
                         results.addRamp(name, pair.ramp());
                     });
         } finally {
-            round.pairs.values().forEach(Pair::close);
+            Resources.closeAll(round.pairs.values());
         }
     }
 

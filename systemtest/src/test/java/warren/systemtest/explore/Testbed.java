@@ -133,9 +133,9 @@ final class Testbed implements AutoCloseable {
 
     @Override
     public void close() {
-        applications.values().forEach(Application::close);
-        try (internet) {
-            Resources.closeAll(offices);
-        }
+        List<AutoCloseable> parts = new ArrayList<>(applications.values());
+        parts.addAll(offices);
+        parts.add(internet);
+        Resources.closeAll(parts);
     }
 }
