@@ -6,6 +6,8 @@
 root=${root:?}
 
 results=$root/target/test-results
+# A file for each enclosing step, with the results recorded during that step.
+step_results=()
 
 in_ci() { [[ ${CI:-false} != false ]]; }
 
@@ -43,7 +45,7 @@ print_slowest_classes() {
 }
 
 # Concurrent jobs share the file, so each appends under a lock.
-append_results() { { flock 1 && cat; } >>"$results/results.tsv"; }
+append_results() { { flock 1 && tee -a "${step_results[@]}"; } >>"$results/results.tsv"; }
 
 # record OUTCOME VARIANT NAME [REASON]
 record() { printf '%s\t%s\t%s\t%s\n' "$1" "$2" "$3" "${4:-}" | append_results; }
@@ -74,12 +76,16 @@ fail_unless_recorded() {
     fi
 }
 
-# step NAME COMMAND...: records a failure if the command fails.
+# step NAME COMMAND...: records a failure if the command fails. A command that has recorded its failed tests succeeds.
 step() {
-    local began=$SECONDS status=0
+    local began=$SECONDS status=0 recorded failures outcome
+    recorded=$(mktemp "$results/step.XXXXXX")
     progress "started: $1"
-    ("${@:2}") || status=$?
-    progress "finished: $1, in $((SECONDS - began)) s with exit status $status"
+    (step_results+=("$recorded") && "${@:2}") || status=$?
+    outcome="exit status $status"
+    if ((status == 0)) && failures=$(grep -c ^failed "$recorded"); then outcome="$failures failed"; fi
+    rm -f "$recorded"
+    progress "finished: $1, in $((SECONDS - began)) s with $outcome"
     ((status != 0)) || return 0
     record failed '' "$1" "exit status $status"
     return 1

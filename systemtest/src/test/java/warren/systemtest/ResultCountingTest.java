@@ -114,6 +114,22 @@ final class ResultCountingTest {
     }
 
     @Test
+    void theProgressLineOfAStepCountsOnlyItsOwnFailedTests() {
+        String script =
+                """
+                say() { echo "$1" >&2; }
+                seeds() {
+                    step first record failed '' A#one
+                    step second record passed '' A#two
+                    step third record failed '' A#three
+                }
+                step all seeds""";
+        assertEquals(
+                List.of("1 failed", "exit status 0", "1 failed", "2 failed"),
+                Manual.find("finished: .* s with (.*)", run(script).err()));
+    }
+
+    @Test
     void anAbortedRunFails() {
         assertSummary(
                 PASS + "exit 1",
