@@ -7,7 +7,8 @@ import warren.cluster.node.NodeRecord;
 
 /// Sends this node's record directly to a peer whose new claim overlaps one of ours. That peer has
 /// probably missed the rumour of our claim, and would assign the same address before anti-entropy
-/// repairs the loss. Confined to the gossip loop.
+/// repairs the loss. [InitialSync] covers a peer's first record, because the tunnel cannot send to
+/// that peer yet. Confined to the gossip loop.
 final class ClaimCollisions {
     private final MemberEntry self;
     private final GossipSender sender;

@@ -490,8 +490,8 @@ final class MemberTable {
         }
         if (origin == Origin.RUMOUR) {
             spreadRecord(entry);
-            watcher.replaced(entry, previous);
         }
+        watcher.replaced(entry, previous);
     }
 
     private void transition(MemberEntry entry, MemberState next, long nowNanos) {
