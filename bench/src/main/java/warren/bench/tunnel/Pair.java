@@ -15,6 +15,7 @@ import warren.lab.Command;
 import warren.lab.LabException;
 import warren.lab.Machine;
 import warren.lab.ProcessCost;
+import warren.lab.Resources;
 import warren.lab.Running;
 
 /// The two running ends of one contender, and the tests on them. Each test runs on the pairs of all
@@ -60,18 +61,14 @@ final class Pair implements AutoCloseable {
             right = new Machine("right");
             return new Pair(left, right, contender, options, logs);
         } catch (LabException | IOException e) {
-            left.close();
-            if (right != null) {
-                right.close();
-            }
+            Resources.closeAll(right == null ? List.of(left) : List.of(left, right));
             throw new LabException(contender.name() + ": " + e.getMessage(), e);
         }
     }
 
     @Override
     public void close() {
-        left.close();
-        right.close();
+        Resources.closeAll(List.of(left, right));
     }
 
     /// The results so far.
