@@ -76,7 +76,8 @@ fail_unless_recorded() {
     fi
 }
 
-# step NAME COMMAND...: records a failure if the command fails. A command that has recorded its failed tests succeeds.
+# step NAME COMMAND...: records a failure if the command fails. If the command succeeds but has recorded failed tests,
+# the progress line shows their number.
 step() {
     local began=$SECONDS status=0 recorded failures outcome
     recorded=$(mktemp "$results/step.XXXXXX")
