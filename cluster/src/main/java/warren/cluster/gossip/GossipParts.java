@@ -27,11 +27,17 @@ final class GossipParts {
         @Override
         public void appeared(MemberEntry entry) {
             initialSync.schedule(entry);
+            collisions.becameAlive(entry);
+        }
+
+        @Override
+        public void refuted(MemberEntry entry) {
+            collisions.becameAlive(entry);
         }
 
         @Override
         public void replaced(MemberEntry entry, NodeRecord previous) {
-            collisions.check(entry, previous, context.timers().now());
+            collisions.recordReplaced(entry, previous);
         }
 
         @Override

@@ -2,13 +2,10 @@
 package warren.cluster.gossip;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
-/// Opens the paths to new peers of the ring, and compares records with them. A new peer outside the
-/// ring is included if its claims overlap ours, because that peer may have missed our claim.
-/// Confined to the gossip loop.
+/// Opens the paths to new peers of the ring, and compares records with them. Confined to the gossip
+/// loop.
 ///
 /// The node with the smaller id starts: two WireGuard initiations that cross cancel each other, and
 /// are repeated only after five seconds. The other node follows later, in case it had not yet
@@ -41,31 +38,19 @@ final class InitialSync {
     private void syncNew(long nowNanos) {
         scheduled = false;
         List<MemberEntry> later = new ArrayList<>();
-        for (MemberEntry entry : takeNewPeers()) {
-            if (self.id.compareTo(entry.id) < 0) {
+        for (MemberEntry entry : roster.ring()) {
+            if (entry.isNew && self.id.compareTo(entry.id) < 0) {
                 sync(entry, nowNanos);
-            } else {
+            } else if (entry.isNew) {
                 later.add(entry);
             }
         }
+        roster.all().forEach(entry -> entry.isNew = false);
         if (!later.isEmpty()) {
             timers.at(
                     nowNanos + GossipLayout.SECOND_SYNC_DELAY,
                     (at, _) -> later.forEach(entry -> sync(entry, at)));
         }
-    }
-
-    /// Returns the new peers to sync with, and marks all peers as no longer new.
-    private Set<MemberEntry> takeNewPeers() {
-        Set<MemberEntry> peers = new LinkedHashSet<>(roster.ring());
-        peers.removeIf(entry -> !entry.isNew);
-        for (MemberEntry entry : roster.all()) {
-            if (entry.isNew && self.sharesAddressesWith(entry.record)) {
-                peers.add(entry);
-            }
-            entry.isNew = false;
-        }
-        return peers;
     }
 
     private void sync(MemberEntry entry, long nowNanos) {

@@ -97,11 +97,14 @@ final class MemberEntry {
 
     /// Whether the node's claims overlap those of another node.
     boolean sharesAddressesWith(NodeRecord other) {
+        return other.content().claims().stream().anyMatch(this::claimsPartOf);
+    }
+
+    /// Whether one of the node's claims overlaps `other`.
+    boolean claimsPartOf(Claim other) {
         for (Claim own : record.content().claims()) {
-            for (Claim theirs : other.content().claims()) {
-                if (own.prefix().overlaps(theirs.prefix())) {
-                    return true;
-                }
+            if (own.prefix().overlaps(other.prefix())) {
+                return true;
             }
         }
         return false;

@@ -63,6 +63,9 @@ final class MemberTable {
         /// A node is now alive that was unknown, dead or forgotten before, or that had left.
         void appeared(MemberEntry entry);
 
+        /// A suspect is now alive.
+        void refuted(MemberEntry entry);
+
         /// A node's record has replaced `previous`.
         void replaced(MemberEntry entry, NodeRecord previous);
 
@@ -507,7 +510,9 @@ final class MemberTable {
             suspects.remove(entry);
         }
         outbox.on(new GossipEvent.MemberChanged(entry.snapshot(cluster)));
-        if (next == MemberState.ALIVE && last != MemberState.SUSPECT) {
+        if (next == MemberState.ALIVE && last == MemberState.SUSPECT) {
+            watcher.refuted(entry);
+        } else if (next == MemberState.ALIVE) {
             watcher.appeared(entry);
         }
         if (next == MemberState.DEAD) {

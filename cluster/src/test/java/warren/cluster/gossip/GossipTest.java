@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
@@ -35,7 +31,7 @@ final class GossipTest {
     private final Identity peer = Nodes.identity(2);
     private final Identity third = Nodes.identity(3);
     private final List<ClusterSecret> secrets = List.of(Nodes.secret(1));
-    private final NodeRecord own = Nodes.record(self, "own", 5, Nodes.claim("10.100.1.0/24", 1));
+    private final NodeRecord own = Nodes.record(self, "own", 5);
     private final NodeRecord peerRecord = Nodes.record(peer, "peer", 1);
     private final IpAddress peerAddress = NodeAddress.of(Nodes.CLUSTER, peer.id());
     private final Recorder recorder = new Recorder();
@@ -310,51 +306,6 @@ final class GossipTest {
     }
 
     @Test
-    void aNodeWhoseNewClaimOverlapsOursIsSentOurRecordOnce() {
-        Claim elsewhere = Nodes.claim("10.100.2.0/24", 2);
-        Claim overlapping = Nodes.claim("10.100.1.7/32", 3);
-        learnThird(MemberState.ALIVE, 1);
-        learnClaimsOfThird(2, elsewhere);
-        assertEquals(List.of(), recorder.receivers);
-
-        learnClaimsOfThird(3, overlapping, elsewhere);
-        assertEquals(List.of(third.id()), recorder.receivers);
-        assertEquals(List.of(GossipLayout.GOSSIP), recorder.types());
-        byte[] sent = recorder.sent.getFirst();
-        assertArrayEquals(
-                GossipUpdate.node(own, MemberState.ALIVE, 1),
-                Arrays.copyOfRange(
-                        sent, GossipLayout.HEADER_LENGTH, sent.length - GossipLayout.MAC_LENGTH));
-
-        learnClaimsOfThird(4, overlapping);
-        assertEquals(List.of(third.id()), recorder.receivers, "the overlap is not new");
-    }
-
-    @Test
-    void anOverlappingClaimInAFullMemberTableIsAnsweredToo() {
-        learnThird(MemberState.ALIVE, 1);
-        NodeRecord colliding = Nodes.record(third, "third", 2, Nodes.claim("10.100.1.0/24", 2));
-        List<KnownNode> table = new ArrayList<>(nodesWithAnAddressIn("10.100.2.", 10));
-        table.add(new KnownNode(colliding, MemberState.ALIVE, 1));
-        gossip.learn(table, 1);
-        assertEquals(List.of(third.id()), recorder.receiversOf(GossipLayout.GOSSIP));
-    }
-
-    @Test
-    void newNodesOutsideTheRingAreSyncedOnlyIfTheirClaimsOverlapOurs() {
-        List<KnownNode> colliding = nodesWithAnAddressIn("10.100.1.", 10);
-        gossip.learn(colliding, 0);
-        gossip.learn(nodesWithAnAddressIn("10.100.2.", 100), 0);
-        assertEquals(List.of(), recorder.receivers, "the tunnel does not have these peers yet");
-
-        gossip.onTimer(GossipLayout.INITIAL_SYNC_DELAY);
-        gossip.onTimer(GossipLayout.INITIAL_SYNC_DELAY + GossipLayout.SECOND_SYNC_DELAY);
-        List<NodeId> synced = recorder.receiversOf(GossipLayout.SYNC_ROOT);
-        assertTrue(synced.containsAll(colliding.stream().map(it -> it.record().id()).toList()));
-        assertTrue(synced.size() <= colliding.size() + GossipLayout.RING_PEERS, synced::toString);
-    }
-
-    @Test
     void twentyThousandHostileDatagramsChangeNothing() {
         Random random = new Random(5);
         byte[] valid = seal(GossipLayout.GOSSIP, GossipUpdate.node(own, MemberState.DEAD, 1));
@@ -410,22 +361,6 @@ final class GossipTest {
                 GossipUpdate.node(Nodes.record(third, "third", 1), state, incarnation));
     }
 
-    private void learnClaimsOfThird(long sequence, Claim... claims) {
-        NodeRecord record = Nodes.record(third, "third", sequence, claims);
-        receive(GossipLayout.GOSSIP, GossipUpdate.node(record, MemberState.ALIVE, 1));
-    }
-
-    /// Forty nodes, which is more than the ring holds. Each claims the address with its number.
-    private static List<KnownNode> nodesWithAnAddressIn(String network, int firstNumber) {
-        List<KnownNode> nodes = new ArrayList<>();
-        for (int i = firstNumber; i < firstNumber + 40; i++) {
-            Claim address = Nodes.claim(network + i + "/32", 2);
-            NodeRecord record = Nodes.record(Nodes.identity(i), "node" + i, 1, address);
-            nodes.add(new KnownNode(record, MemberState.ALIVE, 1));
-        }
-        return nodes;
-    }
-
     private void receive(int type, byte[] body) {
         receive(1, type, body);
     }
@@ -466,14 +401,6 @@ final class GossipTest {
 
         List<Integer> types() {
             return sent.stream().map(bytes -> (int) bytes[1]).toList();
-        }
-
-        List<NodeId> receiversOf(int type) {
-            List<Integer> types = types();
-            return IntStream.range(0, types.size())
-                    .filter(i -> types.get(i) == type)
-                    .mapToObj(receivers::get)
-                    .toList();
         }
 
         int incarnation() {

@@ -147,6 +147,11 @@ final class MemberTableTest {
         }
 
         @Override
+        public void refuted(MemberEntry entry) {
+            // no claims collide
+        }
+
+        @Override
         public void replaced(MemberEntry entry, NodeRecord previous) {
             // no claims collide
         }
