@@ -37,16 +37,20 @@ run_with_seed() {
 
 # soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture. Most wait for processes.
 soak_alone() {
-    local module class
+    local module
     for module in $(all_modules); do
-        for class in $(test_classes "$module" '@BeforeAll|PER_CLASS' | grep -E -- "$1"); do
-            test_methods "$module" "$class" | sed "s/^/$module $class /"
-        done
-    done | concurrently $((2 * $(nproc))) run_alone
+        test_classes "$module" '@BeforeAll|PER_CLASS' | grep -E -- "$1" | sed "s/^/$module /"
+    done | concurrently $((2 * $(nproc))) run_each_alone
 }
 
-# run_alone MODULE CLASS METHOD
-run_alone() { step "$2#$3" run_junit alone "$1" --select-class "$2" --include-methodname ".*#$3"; }
+# run_each_alone MODULE CLASS: the tests of a class take turns, because several copies of a large fixture overload the
+# machine. For example, each copy of ReplicatedServicesTest has three Docker hosts under constant requests.
+run_each_alone() {
+    local method
+    for method in $(test_methods "$1" "$2"); do
+        step "$2#$method" run_junit alone "$1" --select-class "$2" --include-methodname ".*#$method"
+    done
+}
 
 # The simulations and crowds at full size.
 soak_large() { run_profile '' large; }
