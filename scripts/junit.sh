@@ -45,12 +45,16 @@ test_methods() {
     awk -f "$root/scripts/read-report.awk" "$reports/TEST-junit-jupiter.xml" | cut -f 3 | sed 's/[([].*//; s/.*#//' | sort -u
 }
 
-# run_junit VARIANT MODULE JUNIT_OPTION...
+# run_junit VARIANT MODULE [-DNAME=VALUE...] JUNIT_OPTION...
 run_junit() {
     local variant=$1 module=$2 reports flags
     shift 2
     reports=$(mktemp -d "$results/run.XXXX")
     read -ra flags < <(pom_property "$module" test.jvmArgs)
+    while [[ $1 == -D* ]]; do
+        flags+=("$1")
+        shift
+    done
     if [[ $module == systemtest ]]; then
         local -x WARREN_JAVA_OPTS
         WARREN_JAVA_OPTS=$(node_jvm_flags)
