@@ -48,7 +48,7 @@ soak_alone() {
 run_each_alone() {
     local method
     for method in $(test_methods "$1" "$2"); do
-        # Every later step of ReplicatedServicesTest repeats its rolling updates. Four cover both methods on both hosts.
+        # Every later step of ReplicatedServicesTest repeats its rolling updates. Four cover both kinds of update on both hosts.
         step "$2#$method" run_junit alone "$1" -Dwarren.updates=4 --select-class "$2" --include-methodname ".*#$method"
     done
 }
