@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
 import warren.control.MatrixRequest;
-import warren.control.MatrixRow.Cell;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.control.api.AgentClient;
@@ -23,6 +22,7 @@ import warren.control.api.PathInfo;
 import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
 import warren.control.api.RowDetail;
+import warren.control.api.RowDetail.CellDetail;
 
 /// Warns when a command affects nodes that depend on an entry point. A warning never fails the
 /// command.
@@ -65,14 +65,14 @@ final class EntryPointWarnings {
             }
             Map<String, String> names = new TreeMap<>(Map.of(self.id(), self.name()));
             peers.stream()
+                    .filter(it -> !(it.ephemeral() && it.peer().state().equals("dead")))
                     .map(PeerDetail::peer)
                     .filter(it -> !it.state().equals("left"))
                     .forEach(it -> names.put(it.id(), it.name()));
             String removed = evicted == null ? self.id() : matches.getFirst().peer().id();
             String name = evicted == null ? self.name() : matches.getFirst().peer().name();
             names.remove(removed);
-            Set<String> clients = connected(agent, names.keySet(), Set.of(removed), _ -> true);
-            clients.removeAll(connected(agent, clients, names.keySet(), it -> !it.down()));
+            Set<String> clients = dependentClients(agent, removed, names.keySet());
             if (!clients.isEmpty()) {
                 String cutOff =
                         clients.stream().map(names::get).sorted().collect(Collectors.joining(", "));
@@ -91,39 +91,61 @@ final class EntryPointWarnings {
         return peer.name().equalsIgnoreCase(nameOrId) || peer.id().startsWith(nameOrId);
     }
 
-    /// Whether the node is this node's entry point, or relays to another peer. A client does
-    /// neither.
+    /// The IDs of those `others` whose only entry point is `removed`.
+    private static Set<String> dependentClients(
+            AgentClient agent, String removed, Set<String> others) throws IOException {
+        Set<String> clients = connected(agent, others, Set.of(removed), _ -> true);
+        clients.removeAll(connected(agent, clients, others, EntryPointWarnings::works));
+        // An offline client has no working connection, but can return to any entry point that
+        // reports it as a client.
+        Set<String> offline = new TreeSet<>(clients);
+        offline.removeAll(connected(agent, clients, Set.of(removed), EntryPointWarnings::works));
+        clients.removeAll(
+                connected(
+                        agent,
+                        offline,
+                        others,
+                        it -> it.pathInfo().peerRole() == PathInfo.Role.CLIENT));
+        return clients;
+    }
+
+    private static boolean works(CellDetail path) {
+        return path.pathInfo().kind() != PathInfo.Kind.NONE && !path.cell().down();
+    }
+
+    /// Whether the node may be an entry point. An older agent shows that only in its paths: the
+    /// node is its entry point, or relays to another peer. A client does neither.
     private static boolean forwards(PeerDetail node, List<PeerDetail> peers) {
-        return node.pathInfo().mayHaveRole(PathInfo.Role.ENTRY_POINT)
+        return node.acceptsWebSocket()
+                || node.pathInfo().mayHaveRole(PathInfo.Role.ENTRY_POINT)
                 || peers.stream().anyMatch(it -> node.peer().name().equals(it.pathInfo().relay()));
     }
 
-    /// The IDs of those `nodes` that have a WebSocket path to any of the `targets`. Both ends are
-    /// asked, because a busy node may not respond in time.
+    /// The IDs of those `nodes` that are, or last were, clients of any of the `targets`. Both ends
+    /// are asked, because a busy node may not respond in time.
     private static Set<String> connected(
-            AgentClient agent, Set<String> nodes, Set<String> targets, Predicate<Cell> counts)
+            AgentClient agent, Set<String> nodes, Set<String> targets, Predicate<CellDetail> counts)
             throws IOException {
         Set<String> found = new TreeSet<>();
         for (RowDetail row : matrix(agent, nodes, targets)) {
-            if (connections(row).anyMatch(counts.and(it -> targets.contains(it.id())))) {
+            if (connections(row, PathInfo.Role.ENTRY_POINT)
+                    .anyMatch(counts.and(it -> targets.contains(it.cell().id())))) {
                 found.add(row.id());
             }
         }
         for (RowDetail row : matrix(agent, targets, nodes)) {
             if (targets.contains(row.id())) {
-                connections(row).filter(counts).map(Cell::id).forEach(found::add);
+                connections(row, PathInfo.Role.CLIENT)
+                        .filter(counts)
+                        .forEach(it -> found.add(it.cell().id()));
             }
         }
         found.retainAll(nodes);
         return found;
     }
 
-    /// The paths between an entry point and its client.
-    private static Stream<Cell> connections(RowDetail row) {
-        return row.cells().stream()
-                .filter(it -> it.pathInfo().kind() == PathInfo.Kind.WEBSOCKET)
-                .filter(it -> it.pathInfo().relay() == null)
-                .map(RowDetail.CellDetail::cell);
+    private static Stream<CellDetail> connections(RowDetail row, PathInfo.Role peerRole) {
+        return row.cells().stream().filter(it -> it.pathInfo().mayHaveRole(peerRole));
     }
 
     private static List<RowDetail> matrix(AgentClient agent, Set<String> from, Set<String> to)

@@ -105,7 +105,7 @@ final class FleetCommandsTest {
                         "runner", "01", "::1", "key", "dead", path, endpoint, null, 0, 0, 1420,
                         List.of());
         PeerDetail detail =
-                new PeerDetail(peer, null, forgetAfterSeconds != null, forgetAfterSeconds);
+                new PeerDetail(peer, null, forgetAfterSeconds != null, forgetAfterSeconds, false);
         agent.answer("/v1/peers", 200, Message.jsonText(List.of(detail)));
     }
 

@@ -25,6 +25,7 @@ import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.api.PathInfo;
 import warren.control.api.PeerDetail;
+import warren.control.api.RowDetail;
 
 final class SecretCommandsTest {
     private static final String DONE =
@@ -145,14 +146,12 @@ final class SecretCommandsTest {
             String sparePath,
             boolean spareDown,
             boolean warns) {
-        var self =
-                new NodeStatus(
-                        "client", "client", "", "", "", List.of(), List.of(), null, List.of());
-        agent.answer("/v1/status", 200, "{\"state\":\"joined\",\"node\":" + self.jsonText() + "}");
+        answerEvictionAs("client");
         agent.answer(
                 "/v1/peers",
                 200,
-                List.of(peer("entry", "websocket"), peer("spare", sparePath)).toString());
+                List.of(peer("entry", "websocket", false), peer("spare", sparePath, false))
+                        .toString());
         agent.answer(
                 "/v1/matrix",
                 200,
@@ -160,13 +159,82 @@ final class SecretCommandsTest {
                                 row(reporter, other, "websocket", down),
                                 row("spare", "client", sparePath, spareDown))
                         .toString());
-        agent.answer("/v1/evict", 200, "{\"name\":\"entry\",\"id\":\"entry\"}");
-        agent.answer("/v1/secret", 200, DONE);
         assertEquals(0, warren("evict", "entry", "--yes"));
         assertEquals(warns, text(err).contains("no other entry point: client;"), text(err));
     }
 
-    private static String peer(String name, String path) {
+    /// This node has no path to `client`, so only the entry points know of its connections.
+    @ParameterizedTest
+    @CsvSource({
+        "entry, NONE, NONE, , true",
+        "entry, NONE, NONE, CLIENT, false",
+        "entry, NONE, WEBSOCKET, CLIENT, false",
+        "entry, WEBSOCKET, NONE, CLIENT, true",
+        "entry, WEBSOCKET, WEBSOCKET, ENTRY_POINT, true",
+        "spare, NONE, WEBSOCKET, ENTRY_POINT, false",
+        "client, NONE, NONE, , false"
+    })
+    void anEvictionWarnsOfDisconnectedClients(
+            String evicted,
+            PathInfo.Kind entryPath,
+            PathInfo.Kind sparePath,
+            PathInfo.Role roleAtSpare,
+            boolean warns) {
+        answerEvictionAs("member");
+        agent.answer(
+                "/v1/peers",
+                200,
+                List.of(
+                                peer("entry", "direct", true),
+                                peer("spare", "direct", true),
+                                peer("client", "none", false))
+                        .toString());
+        agent.answer(
+                "/v1/matrix",
+                200,
+                List.of(
+                                rowWithClient("entry", entryPath, PathInfo.Role.CLIENT),
+                                rowWithClient("spare", sparePath, roleAtSpare))
+                        .toString());
+        assertEquals(0, warren("evict", evicted, "--yes"));
+        assertEquals(warns, text(err).contains("no other entry point"), text(err));
+        assertEquals(warns, text(err).contains(": client;"), text(err));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alive, true, true", "dead, false, true", "dead, true, false"})
+    void anEvictionIgnoresEphemeralClientsThatHaveVanished(
+            String state, boolean ephemeral, boolean warns) {
+        answerEvictionAs("member");
+        String client =
+                peer("client", "none", false)
+                        .replace("alive", state)
+                        .replace("\"ephemeral\":false", "\"ephemeral\":" + ephemeral);
+        agent.answer("/v1/peers", 200, List.of(peer("entry", "direct", true), client).toString());
+        agent.answer(
+                "/v1/matrix",
+                200,
+                List.of(rowWithClient("entry", PathInfo.Kind.NONE, PathInfo.Role.CLIENT))
+                        .toString());
+        assertEquals(0, warren("evict", "entry", "--yes"));
+        assertEquals(warns, text(err).contains("no other entry point: client;"), text(err));
+    }
+
+    private void answerEvictionAs(String name) {
+        var self = new NodeStatus(name, name, "", "", "", List.of(), List.of(), null, List.of());
+        agent.answer("/v1/status", 200, "{\"state\":\"joined\",\"node\":" + self.jsonText() + "}");
+        agent.answer("/v1/evict", 200, "{\"name\":\"entry\",\"id\":\"entry\"}");
+        agent.answer("/v1/secret", 200, DONE);
+    }
+
+    private static String rowWithClient(String entryPoint, PathInfo.Kind kind, PathInfo.Role role) {
+        var path = new PathInfo(kind, null, role);
+        var cell = new MatrixRow.Cell("client", path.text(), false, null);
+        return new RowDetail(entryPoint, List.of(new RowDetail.CellDetail(cell, path)), List.of())
+                .jsonText();
+    }
+
+    private static String peer(String name, String path, boolean acceptsWebSocket) {
         var peer =
                 new PeerStatus(
                         name,
@@ -185,7 +253,12 @@ final class SecretCommandsTest {
                         List.of(),
                         List.of());
         var entryPoint = new PathInfo(PathInfo.Kind.WEBSOCKET, null, PathInfo.Role.ENTRY_POINT);
-        return new PeerDetail(peer, path.equals("websocket") ? entryPoint : null, false, null)
+        return new PeerDetail(
+                        peer,
+                        path.equals("websocket") ? entryPoint : null,
+                        false,
+                        null,
+                        acceptsWebSocket)
                 .jsonText();
     }
 

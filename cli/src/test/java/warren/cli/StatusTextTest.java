@@ -154,7 +154,11 @@ final class StatusTextTest {
                         out ->
                                 PeersText.print(
                                         peers.stream()
-                                                .map(it -> new PeerDetail(it, null, false, null))
+                                                .map(
+                                                        it ->
+                                                                new PeerDetail(
+                                                                        it, null, false, null,
+                                                                        false))
                                                 .toList(),
                                         out)));
         assertEquals(

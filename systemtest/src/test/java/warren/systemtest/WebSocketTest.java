@@ -230,6 +230,11 @@ final class WebSocketTest {
         }
         List<String> problems = blocked.ask(ControlClient::status).problems();
         assertEquals(1, problems.size(), problems::toString);
+
+        // A client that is disconnected still needs its entry point to return.
+        entry.inContainer("c", "ping", "-c3", "-W1", "10.100.0.3");
+        Paths.await(entry, "blocked", "none");
+        assertLeavingWarnsOfBlocked();
         office.allowOnlyHttps();
         nodes().forEach(it -> it.awaitAlivePeers(3));
     }
@@ -249,10 +254,14 @@ final class WebSocketTest {
     @Test
     @Order(9)
     void removingTheOnlyEntryPointNamesItsClients() {
+        assertLeavingWarnsOfBlocked();
+    }
+
+    private static void assertLeavingWarnsOfBlocked() {
         String warning =
                 "removing entry cuts off the nodes that have no other entry point: blocked";
         String refused = entry.warren("leave").err(); // it still has a container
-        assertTrue(refused.contains(warning), refused);
+        assertTrue(refused.contains(warning), () -> refused + entry.json("peers"));
     }
 
     @Test

@@ -17,6 +17,8 @@ import warren.net.PeerState;
 /// @param lastHandshake survives a key change, unlike the one in `state`
 /// @param handshakeEndpoint the peer's endpoint when `lastHandshake` was first seen
 /// @param hadSession whether a session was fresh, even one that the device has lost since
+/// @param lastSource the peer's endpoint when packets were last seen to arrive. Unlike the other
+///     endpoints, this stays while the node tries other paths to a silent peer
 public record Contact(
         @Nullable PeerState state,
         Instant lastReceived,
@@ -24,9 +26,10 @@ public record Contact(
         @Nullable Instant initiatingSince,
         @Nullable Instant lastHandshake,
         @Nullable Endpoint handshakeEndpoint,
-        boolean hadSession) {
+        boolean hadSession,
+        @Nullable Endpoint lastSource) {
     public static final Contact NONE =
-            new Contact(null, Instant.EPOCH, null, null, null, null, false);
+            new Contact(null, Instant.EPOCH, null, null, null, null, false, null);
 
     /// WireGuard answers every packet within 10 s (whitepaper, section 6.5). A peer whose tunnel
     /// was restarted answers after 15 s, when this node starts a handshake.

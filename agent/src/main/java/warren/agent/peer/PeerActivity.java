@@ -127,7 +127,16 @@ final class PeerActivity {
 
     /// Notes that the device does not have the peer.
     void absent(Instant now) {
-        contact = new Contact(null, now, null, null, null, null, hasFreshSession(now));
+        contact =
+                new Contact(
+                        null,
+                        now,
+                        null,
+                        null,
+                        null,
+                        null,
+                        hasFreshSession(now),
+                        contact.lastSource());
     }
 
     private Contact next(PeerState state, @Nullable Endpoint at, Instant now) {
@@ -165,7 +174,10 @@ final class PeerActivity {
                         ? contact.handshakeEndpoint()
                         : at;
         boolean fresh = hasFreshSession(now);
-        return new Contact(state, lastReceived, unanswered, initiating, handshake, began, fresh);
+        boolean arrived = state.rxBytes() > 0 && state.rxBytes() != received;
+        Endpoint source = arrived ? at : contact.lastSource();
+        return new Contact(
+                state, lastReceived, unanswered, initiating, handshake, began, fresh, source);
     }
 
     private boolean hasFreshSession(Instant now) {

@@ -102,6 +102,8 @@ class EntryPointTest {
         assertTrue(invitation(member).startsWith("warren2."));
         assertFalse(Settings.load(runtime(entry)).server().allowsPlain());
         assertFalse(Files.exists(runtime(member)));
+        assertTrue(member.daemon().call(Routes.PEERS).getFirst().acceptsWebSocket());
+        assertFalse(entry.daemon().call(Routes.PEERS).getFirst().acceptsWebSocket());
 
         Settings before = Settings.load(runtime(entry));
         entry.restart();

@@ -181,7 +181,14 @@ class KeyRotationSimulationTest {
                 Map<NodeId, Contact> contacts = new HashMap<>();
                 Contact active =
                         new Contact(
-                                RECEIVING, host.instant(), null, null, host.instant(), null, true);
+                                RECEIVING,
+                                host.instant(),
+                                null,
+                                null,
+                                host.instant(),
+                                null,
+                                true,
+                                null);
                 nodes.values().stream()
                         .filter(this::reaches)
                         .forEach(peer -> contacts.put(peer.identity.id(), active));

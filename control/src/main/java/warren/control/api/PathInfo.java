@@ -9,7 +9,8 @@ import warren.control.text.Printable;
 /// A path as data. The `path` field beside it has the [#text] for people.
 ///
 /// @param relay the name of the member that forwards; null if none does
-/// @param peerRole what the peer is on a WebSocket connection with this node; null on other paths
+/// @param peerRole what the peer is on a WebSocket connection with this node, or was before the
+///     connection failed; null on other paths
 public record PathInfo(Kind kind, @Nullable String relay, @Nullable Role peerRole) {
     private static final String RELAYED_BY = "relayed by ";
 
@@ -39,9 +40,10 @@ public record PathInfo(Kind kind, @Nullable String relay, @Nullable Role peerRol
         UNKNOWN
     }
 
-    /// Whether the peer may have this role on a WebSocket connection. Older agents send no role.
+    /// Whether the peer may have this role on a WebSocket connection, even one that is down. Older
+    /// agents send no role.
     public boolean mayHaveRole(Role role) {
-        return kind == Kind.WEBSOCKET && relay == null && (peerRole == null || peerRole == role);
+        return peerRole == null ? kind == Kind.WEBSOCKET && relay == null : peerRole == role;
     }
 
     /// The path as `warren peers` shows it.

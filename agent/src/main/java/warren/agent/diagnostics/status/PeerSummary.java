@@ -13,6 +13,8 @@ import warren.agent.peer.Contact;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.api.PathInfo;
+import warren.net.Endpoint;
+import warren.websocket.Loopback;
 
 /// One peer and the path that carries its traffic now. Immutable.
 ///
@@ -51,8 +53,20 @@ public record PeerSummary(Member member, Contact contact, @Nullable SelectedPath
         PathInfo.Role role = null;
         if (by == null && path instanceof SelectedPath.WebSocket connection) {
             role = connection.isToEntryPoint() ? PathInfo.Role.ENTRY_POINT : PathInfo.Role.CLIENT;
+        } else if (path == null) {
+            role = lastRole();
         }
         return new PathInfo(pathKind(), by == null ? null : map.name(by), role);
+    }
+
+    private PathInfo.@Nullable Role lastRole() {
+        Endpoint endpoint = contact.lastSource();
+        return switch (endpoint == null ? null : Loopback.role(endpoint)) {
+            case null -> null;
+            case RELAY -> null;
+            case TUNNEL -> PathInfo.Role.ENTRY_POINT;
+            case CLIENT -> PathInfo.Role.CLIENT;
+        };
     }
 
     public @Nullable String endpoint() {

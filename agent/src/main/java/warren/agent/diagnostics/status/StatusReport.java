@@ -149,7 +149,8 @@ public record StatusReport(
                 status(peer),
                 peer.pathInfo(core.map().get()),
                 forgetAfter != null,
-                forgetAfter == null ? null : (Long) forgetAfter.toSeconds());
+                forgetAfter == null ? null : (Long) forgetAfter.toSeconds(),
+                peer.member().record().entryPoint() != null);
     }
 
     /// The peers that [#peers] lists, with counters up to five seconds old. Waits for no loop.

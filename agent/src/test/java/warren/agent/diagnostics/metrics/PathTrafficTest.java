@@ -82,7 +82,7 @@ class PathTrafficTest {
         Contact contact =
                 bytes == 0
                         ? Contact.NONE
-                        : new Contact(state, Instant.EPOCH, null, null, null, null, false);
+                        : new Contact(state, Instant.EPOCH, null, null, null, null, false, null);
         return List.of(new PeerSummary(member, contact, path));
     }
 }

@@ -255,7 +255,7 @@ class HealthReportTest {
     void unansweredPingsOverrideAFreshSession() {
         List<Member> all =
                 IntStream.range(0, 3).mapToObj(i -> member(i, MemberState.ALIVE)).toList();
-        Contact session = new Contact(null, NOW, null, null, NOW, null, true);
+        Contact session = new Contact(null, NOW, null, null, NOW, null, true, null);
         Connections found =
                 Connections.of(
                         all,
