@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -94,19 +92,29 @@ final class EntryPointWarnings {
     /// The IDs of those `others` whose only entry point is `removed`.
     private static Set<String> dependentClients(
             AgentClient agent, String removed, Set<String> others) throws IOException {
-        Set<String> clients = connected(agent, others, Set.of(removed), _ -> true);
-        clients.removeAll(connected(agent, clients, others, EntryPointWarnings::works));
-        // An offline client has no working connection, but can return to any entry point that
-        // reports it as a client.
-        Set<String> offline = new TreeSet<>(clients);
-        offline.removeAll(connected(agent, clients, Set.of(removed), EntryPointWarnings::works));
-        clients.removeAll(
-                connected(
-                        agent,
-                        offline,
-                        others,
-                        it -> it.pathInfo().peerRole() == PathInfo.Role.CLIENT));
-        return clients;
+        Map<String, List<CellDetail>> toRemoved = connections(agent, others, Set.of(removed));
+        Map<String, List<CellDetail>> toOthers = connections(agent, toRemoved.keySet(), others);
+        return toRemoved.entrySet().stream()
+                .filter(
+                        it ->
+                                !hasAlternative(
+                                        it.getValue(),
+                                        toOthers.getOrDefault(it.getKey(), List.of())))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /// Whether a client can use another entry point. An offline client has no working connection,
+    /// but can return to any entry point that reports it as a client.
+    private static boolean hasAlternative(List<CellDetail> toRemoved, List<CellDetail> toOthers) {
+        boolean offline = toRemoved.stream().noneMatch(EntryPointWarnings::works);
+        return toOthers.stream()
+                .anyMatch(
+                        it ->
+                                works(it)
+                                        || (offline
+                                                && it.pathInfo().peerRole()
+                                                        == PathInfo.Role.CLIENT));
     }
 
     private static boolean works(CellDetail path) {
@@ -121,30 +129,31 @@ final class EntryPointWarnings {
                 || peers.stream().anyMatch(it -> node.peer().name().equals(it.pathInfo().relay()));
     }
 
-    /// The IDs of those `nodes` that are, or last were, clients of any of the `targets`. Both ends
-    /// are asked, because a busy node may not respond in time.
-    private static Set<String> connected(
-            AgentClient agent, Set<String> nodes, Set<String> targets, Predicate<CellDetail> counts)
-            throws IOException {
-        Set<String> found = new TreeSet<>();
-        for (RowDetail row : matrix(agent, nodes, targets)) {
-            if (connections(row, PathInfo.Role.ENTRY_POINT)
-                    .anyMatch(counts.and(it -> targets.contains(it.cell().id())))) {
-                found.add(row.id());
+    /// The current or last connections from the `clients` to the `entryPoints`, by client ID. Both
+    /// ends are asked, because a busy node may not respond in time.
+    private static Map<String, List<CellDetail>> connections(
+            AgentClient agent, Set<String> clients, Set<String> entryPoints) throws IOException {
+        Map<String, List<CellDetail>> found = new TreeMap<>();
+        for (RowDetail row : matrix(agent, clients, entryPoints)) {
+            cells(row, PathInfo.Role.ENTRY_POINT)
+                    .filter(it -> entryPoints.contains(it.cell().id()))
+                    .forEach(it -> add(found, row.id(), it));
+        }
+        for (RowDetail row : matrix(agent, entryPoints, clients)) {
+            if (entryPoints.contains(row.id())) {
+                cells(row, PathInfo.Role.CLIENT).forEach(it -> add(found, it.cell().id(), it));
             }
         }
-        for (RowDetail row : matrix(agent, targets, nodes)) {
-            if (targets.contains(row.id())) {
-                connections(row, PathInfo.Role.CLIENT)
-                        .filter(counts)
-                        .forEach(it -> found.add(it.cell().id()));
-            }
-        }
-        found.retainAll(nodes);
+        found.keySet().retainAll(clients);
         return found;
     }
 
-    private static Stream<CellDetail> connections(RowDetail row, PathInfo.Role peerRole) {
+    private static void add(
+            Map<String, List<CellDetail>> byClient, String client, CellDetail cell) {
+        byClient.computeIfAbsent(client, _ -> new ArrayList<>()).add(cell);
+    }
+
+    private static Stream<CellDetail> cells(RowDetail row, PathInfo.Role peerRole) {
         return row.cells().stream().filter(it -> it.pathInfo().mayHaveRole(peerRole));
     }
 

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.control.MatrixRow;
+import warren.control.NodeStatus;
+import warren.control.PeerStatus;
+import warren.control.SecretStatus;
+import warren.control.api.PathInfo;
+import warren.control.api.PeerDetail;
+import warren.control.api.RowDetail;
+
+final class EntryPointWarningsTest {
+    @TempDir Path directory;
+    private FakeAgent agent;
+
+    @BeforeEach
+    void startAgent() throws IOException {
+        agent = new FakeAgent(directory.resolve("agent.sock"));
+    }
+
+    @AfterEach
+    void stopAgent() {
+        agent.close();
+    }
+
+    /// This node, `client`, evicts its entry point. Only the `reporter` reports the path between
+    /// them.
+    @ParameterizedTest
+    @CsvSource({
+        "client, entry, false, direct, false, true",
+        "client, entry, true, direct, false, true",
+        "entry, client, false, direct, false, true",
+        "entry, client, false, websocket, true, true",
+        "entry, client, false, websocket, false, false"
+    })
+    void anEvictionWarnsOfClientsWithoutAnotherEntryPoint(
+            String reporter,
+            String other,
+            boolean down,
+            String sparePath,
+            boolean spareDown,
+            boolean warns) {
+        answerEvictionAs("client");
+        agent.answer(
+                "/v1/peers",
+                200,
+                List.of(peer("entry", "websocket", false), peer("spare", sparePath, false))
+                        .toString());
+        agent.answer(
+                "/v1/matrix",
+                200,
+                List.of(
+                                row(reporter, other, "websocket", down),
+                                row("spare", "client", sparePath, spareDown))
+                        .toString());
+        String warnings = evict("entry");
+        assertEquals(warns, warnings.contains("no other entry point: client;"), warnings);
+    }
+
+    /// This node has no path to `client`, so only the entry points know of its connections.
+    @ParameterizedTest
+    @CsvSource({
+        "entry, NONE, NONE, , true",
+        "entry, NONE, NONE, CLIENT, false",
+        "entry, NONE, WEBSOCKET, CLIENT, false",
+        "entry, WEBSOCKET, NONE, CLIENT, true",
+        "entry, WEBSOCKET, WEBSOCKET, ENTRY_POINT, true",
+        "spare, NONE, WEBSOCKET, ENTRY_POINT, false",
+        "client, NONE, NONE, , false"
+    })
+    void anEvictionWarnsOfDisconnectedClients(
+            String evicted,
+            PathInfo.Kind entryPath,
+            PathInfo.Kind sparePath,
+            PathInfo.Role roleAtSpare,
+            boolean warns) {
+        answerEvictionAs("member");
+        agent.answer(
+                "/v1/peers",
+                200,
+                List.of(
+                                peer("entry", "direct", true),
+                                peer("spare", "direct", true),
+                                peer("client", "none", false))
+                        .toString());
+        agent.answer(
+                "/v1/matrix",
+                200,
+                List.of(
+                                rowWithClient("entry", entryPath, PathInfo.Role.CLIENT),
+                                rowWithClient("spare", sparePath, roleAtSpare))
+                        .toString());
+        String warnings = evict(evicted);
+        assertEquals(warns, warnings.contains("no other entry point"), warnings);
+        assertEquals(warns, warnings.contains(": client;"), warnings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alive, true, true", "dead, false, true", "dead, true, false"})
+    void anEvictionIgnoresEphemeralClientsThatHaveVanished(
+            String state, boolean ephemeral, boolean warns) {
+        answerEvictionAs("member");
+        String client =
+                new PeerDetail(status("client", state, "none"), null, ephemeral, null, false)
+                        .jsonText();
+        agent.answer("/v1/peers", 200, List.of(peer("entry", "direct", true), client).toString());
+        agent.answer(
+                "/v1/matrix",
+                200,
+                List.of(rowWithClient("entry", PathInfo.Kind.NONE, PathInfo.Role.CLIENT))
+                        .toString());
+        String warnings = evict("entry");
+        assertEquals(warns, warnings.contains("no other entry point: client;"), warnings);
+    }
+
+    /// Evicts a node, and returns the command's standard error.
+    private String evict(String node) {
+        var err = new ByteArrayOutputStream();
+        Console console =
+                FakeAgent.console(
+                        directory.resolve("agent.sock"), OutputStream.nullOutputStream(), err);
+        assertEquals(0, Commands.run(console, "evict", node, "--yes"));
+        return err.toString(StandardCharsets.UTF_8);
+    }
+
+    private void answerEvictionAs(String name) {
+        var self = new NodeStatus(name, name, "", "", "", List.of(), List.of(), null, List.of());
+        agent.answer("/v1/status", 200, "{\"state\":\"joined\",\"node\":" + self.jsonText() + "}");
+        agent.answer("/v1/evict", 200, "{\"name\":\"entry\",\"id\":\"entry\"}");
+        agent.answer(
+                "/v1/secret",
+                200,
+                new SecretStatus(2, 2, 2, List.of(), List.of(), null).jsonText());
+    }
+
+    private static String rowWithClient(String entryPoint, PathInfo.Kind kind, PathInfo.Role role) {
+        var path = new PathInfo(kind, null, role);
+        var cell = new MatrixRow.Cell("client", path.text(), false, null);
+        return new RowDetail(entryPoint, List.of(new RowDetail.CellDetail(cell, path)), List.of())
+                .jsonText();
+    }
+
+    private static String peer(String name, String path, boolean acceptsWebSocket) {
+        var entryPoint = new PathInfo(PathInfo.Kind.WEBSOCKET, null, PathInfo.Role.ENTRY_POINT);
+        return new PeerDetail(
+                        status(name, "alive", path),
+                        path.equals("websocket") ? entryPoint : null,
+                        false,
+                        null,
+                        acceptsWebSocket)
+                .jsonText();
+    }
+
+    private static PeerStatus status(String name, String state, String path) {
+        return new PeerStatus(
+                name,
+                name,
+                "",
+                "",
+                state,
+                path,
+                "127.64.0.1:293",
+                null,
+                0,
+                0,
+                1280,
+                List.of(),
+                null,
+                List.of(),
+                List.of());
+    }
+
+    private static String row(String from, String to, String path, boolean down) {
+        return new MatrixRow(from, List.of(new MatrixRow.Cell(to, path, down, null)), List.of())
+                .jsonText();
+    }
+}
