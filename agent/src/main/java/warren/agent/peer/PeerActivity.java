@@ -82,8 +82,10 @@ final class PeerActivity {
                 && (session == null || !session.is(handshake, at))) {
             session = new Session(handshake, at);
         }
-        contact = next(previousIfSame(state), at, now);
-        if (state.rxBytes() < received || state.txBytes() < sent) {
+        boolean reset = state.rxBytes() < received || state.txBytes() < sent;
+        boolean increased = state.rxBytes() > (reset ? 0 : received);
+        contact = next(previousIfSame(state), at, increased, now);
+        if (reset) {
             received = 0;
             sentWhenHeard = 0;
         }
@@ -92,7 +94,6 @@ final class PeerActivity {
             handshakeBeganNanos = nowNanos;
         }
         awaitsHandshake = waiting;
-        boolean increased = state.rxBytes() > received;
         if (state.rxBytes() - received >= TunnelCheck.USEFUL_SIZE) {
             // The packets may have arrived right after the previous observation.
             receivingUntilNanos = observedNanos + RECEIVING_NANOS;
@@ -139,7 +140,7 @@ final class PeerActivity {
                         contact.lastSource());
     }
 
-    private Contact next(PeerState state, @Nullable Endpoint at, Instant now) {
+    private Contact next(PeerState state, @Nullable Endpoint at, boolean increased, Instant now) {
         boolean known = contact.state() != null;
         boolean unchanged =
                 known && state.rxBytes() == received && state.txBytes() >= sentWhenReceived;
@@ -174,8 +175,7 @@ final class PeerActivity {
                         ? contact.handshakeEndpoint()
                         : at;
         boolean fresh = hasFreshSession(now);
-        boolean arrived = state.rxBytes() > 0 && state.rxBytes() != received;
-        Endpoint source = arrived ? at : contact.lastSource();
+        Endpoint source = increased ? at : contact.lastSource();
         return new Contact(
                 state, lastReceived, unanswered, initiating, handshake, began, fresh, source);
     }

@@ -50,18 +50,20 @@ public record PeerSummary(Member member, Contact contact, @Nullable SelectedPath
 
     public PathInfo pathInfo(NetworkMap map) {
         NodeId by = path == null ? null : path.by();
-        PathInfo.Role role = null;
-        if (by == null && path instanceof SelectedPath.WebSocket connection) {
-            role = connection.isToEntryPoint() ? PathInfo.Role.ENTRY_POINT : PathInfo.Role.CLIENT;
-        } else if (path == null) {
-            role = lastRole();
-        }
-        return new PathInfo(pathKind(), by == null ? null : map.name(by), role);
+        return by == null
+                ? new PathInfo(pathKind(), null, peerRole())
+                : new PathInfo(pathKind(), map.name(by), null);
     }
 
-    private PathInfo.@Nullable Role lastRole() {
-        Endpoint endpoint = contact.lastSource();
-        return switch (endpoint == null ? null : Loopback.role(endpoint)) {
+    /// The peer's role in the current WebSocket connection or, without a path, in the last one.
+    private PathInfo.@Nullable Role peerRole() {
+        Endpoint endpoint =
+                switch (path) {
+                    case null -> contact.lastSource();
+                    case SelectedPath.WebSocket connection -> connection.local();
+                    default -> null;
+                };
+        return switch (Loopback.role(endpoint)) {
             case null -> null;
             case RELAY -> null;
             case TUNNEL -> PathInfo.Role.ENTRY_POINT;
