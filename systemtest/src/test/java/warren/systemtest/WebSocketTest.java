@@ -231,7 +231,8 @@ final class WebSocketTest {
         List<String> problems = blocked.ask(ControlClient::status).problems();
         assertEquals(1, problems.size(), problems::toString);
 
-        // A client that is disconnected still needs its entry point to return.
+        // A client that is disconnected still needs its entry point to return. The ping gets no
+        // reply, which makes the entry point notice that the path has failed.
         entry.inContainer("c", "ping", "-c3", "-W1", "10.100.0.3");
         Paths.await(entry, "blocked", "none");
         assertLeavingWarnsOfBlocked();
