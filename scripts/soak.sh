@@ -32,7 +32,9 @@ soak_seeds() {
 run_with_seed() {
     local classes
     read -ra classes <<<"$2"
-    WARREN_SEED=$3 step "$1 with seed $3" run_junit "seed $3" "$1" --exclude-tag soak "${classes[@]/#/--select-class=}"
+    # ExploreTest gives its scenarios consecutive seeds, so a second scenario would repeat the first of the next run.
+    WARREN_SEED=$3 step "$1 with seed $3" run_junit "seed $3" "$1" -Dwarren.scenarios=1 \
+        --exclude-tag soak "${classes[@]/#/--select-class=}"
 }
 
 # soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture. Most wait for processes.

@@ -14,13 +14,16 @@ import warren.lab.Await;
 @Tag("root")
 @Tag("long")
 final class ExploreTest {
+    private static final String SCENARIOS = System.getProperty("warren.scenarios", "3");
+
     /// Other test classes run at the same time, so the deadlines are extended.
     @Test
     void newScenariosPass() {
         String seed = Long.toString(Math.abs(Long.getLong("warren.seed", 1)));
         List<String> lines = new CopyOnWriteArrayList<>();
         Options options =
-                Options.parse("--seed", seed, "--count", "3", "--slack", "120", "--no-reduce");
+                Options.parse(
+                        "--seed", seed, "--count", SCENARIOS, "--slack", "120", "--no-reduce");
         assertTrue(new Explore(options, lines::add).run(), () -> String.join("\n", lines));
     }
 
