@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import warren.control.SecretStatus;
 import warren.control.api.PathInfo;
 import warren.control.api.PeerDetail;
 import warren.control.api.RowDetail;
+import warren.control.api.RowDetail.CellDetail;
 
 final class EntryPointWarningsTest {
     @TempDir Path directory;
@@ -78,8 +80,7 @@ final class EntryPointWarningsTest {
         "entry, NONE, WEBSOCKET, CLIENT, false",
         "entry, WEBSOCKET, NONE, CLIENT, true",
         "entry, WEBSOCKET, WEBSOCKET, ENTRY_POINT, true",
-        "spare, NONE, WEBSOCKET, ENTRY_POINT, false",
-        "client, NONE, NONE, , false"
+        "spare, NONE, WEBSOCKET, ENTRY_POINT, false"
     })
     void anEvictionWarnsOfDisconnectedClients(
             String evicted,
@@ -108,10 +109,62 @@ final class EntryPointWarningsTest {
         assertEquals(warns, warnings.contains(": client;"), warnings);
     }
 
+    @Test
+    void evictingAnOrdinaryNodeAsksNoMemberForItsPaths() {
+        answerEvictionAs("member");
+        agent.answer(
+                "/v1/peers",
+                200,
+                List.of(peer("entry", "direct", true), peer("client", "none", false)).toString());
+        evict("client");
+        assertEquals(
+                List.of(),
+                agent.requests().stream().filter(it -> it.contains("/v1/matrix")).toList());
+    }
+
+    /// This node, `client`, has lost its connection to `entry`, and reports its path to `other`.
     @ParameterizedTest
-    @CsvSource({"alive, true, true", "dead, false, true", "dead, true, false"})
+    @CsvSource({
+        // The client has moved to a network that allows UDP.
+        "DIRECT, , false, false",
+        "VXLAN, , false, false",
+        // The relay may be the entry point itself.
+        "RELAYED, , false, true",
+        // The other node is in the same office, and depends on the same entry point.
+        "DIRECT, , true, true",
+        // The other node is an entry point that is dead too.
+        "NONE, ENTRY_POINT, false, true",
+        "NONE, , false, true"
+    })
+    void aFormerClientIsNamedUnlessItReachesTheClusterAnotherWay(
+            PathInfo.Kind path, PathInfo.Role role, boolean otherIsClient, boolean warns) {
+        answerEvictionAs("client");
+        agent.answer(
+                "/v1/peers",
+                200,
+                List.of(peer("entry", "none", true), peer("other", "none", false)).toString());
+        CellDetail lost = cell("entry", PathInfo.Kind.NONE, PathInfo.Role.ENTRY_POINT);
+        agent.answer(
+                "/v1/matrix",
+                200,
+                List.of(
+                                row("client", lost, cell("other", path, role)),
+                                otherIsClient ? row("other", lost) : row("other"))
+                        .toString());
+        String warnings = evict("entry");
+        assertEquals(warns, warnings.contains("no other entry point: client"), warnings);
+    }
+
+    /// A node whose agent is stopped counts as dead, but its tunnel still carries traffic.
+    @ParameterizedTest
+    @CsvSource({
+        "alive, true, NONE, true",
+        "dead, false, NONE, true",
+        "dead, true, WEBSOCKET, true",
+        "dead, true, NONE, false"
+    })
     void anEvictionIgnoresEphemeralClientsThatHaveVanished(
-            String state, boolean ephemeral, boolean warns) {
+            String state, boolean ephemeral, PathInfo.Kind path, boolean warns) {
         answerEvictionAs("member");
         String client =
                 new PeerDetail(status("client", state, "none"), null, ephemeral, null, false)
@@ -120,8 +173,7 @@ final class EntryPointWarningsTest {
         agent.answer(
                 "/v1/matrix",
                 200,
-                List.of(rowWithClient("entry", PathInfo.Kind.NONE, PathInfo.Role.CLIENT))
-                        .toString());
+                List.of(rowWithClient("entry", path, PathInfo.Role.CLIENT)).toString());
         String warnings = evict("entry");
         assertEquals(warns, warnings.contains("no other entry point: client;"), warnings);
     }
@@ -147,10 +199,12 @@ final class EntryPointWarningsTest {
     }
 
     private static String rowWithClient(String entryPoint, PathInfo.Kind kind, PathInfo.Role role) {
+        return row(entryPoint, cell("client", kind, role));
+    }
+
+    private static CellDetail cell(String to, PathInfo.Kind kind, PathInfo.Role role) {
         var path = new PathInfo(kind, null, role);
-        var cell = new MatrixRow.Cell("client", path.text(), false, null);
-        return new RowDetail(entryPoint, List.of(new RowDetail.CellDetail(cell, path)), List.of())
-                .jsonText();
+        return new CellDetail(new MatrixRow.Cell(to, path.text(), false, null), path);
     }
 
     private static String peer(String name, String path, boolean acceptsWebSocket) {
@@ -181,6 +235,10 @@ final class EntryPointWarningsTest {
                 null,
                 List.of(),
                 List.of());
+    }
+
+    private static String row(String from, CellDetail... cells) {
+        return new RowDetail(from, List.of(cells), List.of()).jsonText();
     }
 
     private static String row(String from, String to, String path, boolean down) {
