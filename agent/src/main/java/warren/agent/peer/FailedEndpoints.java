@@ -58,8 +58,11 @@ final class FailedEndpoints {
 
     /// @param trial whether another path worked until this one was tried
     void failed(Endpoint endpoint, TunnelHealth reason, boolean trial, long nowNanos) {
+        // Both ends run a trial. If the peer gives up first, this end sees only silence, which is
+        // no sign that the reported fault has ended.
+        TunnelHealth fault = reason.blamesPath() ? reason : confirmed(nowNanos);
+        confirmed = trial && count > 0 ? fault : null;
         Failure failure = failures.computeIfAbsent(endpoint, _ -> new Failure());
-        confirmed = trial && reason.blamesPath() && count > 0 ? reason : null;
         if (trial && count == 0) {
             count = 2; // the short backoff is for failures that the peer may have caused
         } else if (trial || failure.repaired || count == 0) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.agent.map.TunnelHealth.FILTERED;
+import static warren.agent.map.TunnelHealth.SILENT;
 
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,26 @@ class FailedEndpointsTest {
         failed.failed(IPV4, FILTERED, true, at(0));
         assertFalse(failed.mayTry(IPV4, false, at(119)));
         assertNull(failed.confirmed(at(1)));
+    }
+
+    @Test
+    void aTrialThatThePeerEndsFirstKeepsTheReportedFault() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.failed(IPV4, SILENT, true, at(17));
+        assertNull(failed.confirmed(at(18)), "silence confirms nothing");
+
+        failed.failed(IPV4, FILTERED, true, at(139));
+        failed.failed(IPV4, SILENT, true, at(441));
+        assertEquals(FILTERED, failed.confirmed(at(1000)));
+    }
+
+    @Test
+    void silenceDoesNotBringBackAFaultThatHasEnded() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.failed(IPV4, FILTERED, true, at(17));
+        failed.passed(IPV4);
+        failed.failed(IPV4, SILENT, true, at(100));
+        assertNull(failed.confirmed(at(101)));
     }
 
     @Test
