@@ -62,6 +62,7 @@ public final class MemoryHost implements Host {
     /// How far the wall clock is ahead.
     private long skewSeconds;
     private int pingLossPercent;
+    private boolean dropsAgentDatagrams;
 
     private @Nullable JoinHandler joinHandler;
     private boolean losesWelcomes;
@@ -260,9 +261,14 @@ public final class MemoryHost implements Host {
         }
     }
 
+    /// Drops what other agents send through the tunnel. Pings and path probes are still answered.
+    public void dropAgentDatagrams(boolean drop) {
+        dropsAgentDatagrams = drop;
+    }
+
     private void receive(IpAddress to, int port, IpAddress from, byte[] payload) {
         Gossiping open = sockets.get(port);
-        if (open != null && open.own.equals(to)) {
+        if (open != null && open.own.equals(to) && !dropsAgentDatagrams) {
             open.receiver.onDatagram(from, payload);
         }
     }

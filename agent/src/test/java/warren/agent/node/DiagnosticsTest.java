@@ -140,6 +140,27 @@ class DiagnosticsTest {
                 result::toString);
     }
 
+    /// The shorter silence ends just after the first requests have timed out. In memory, those
+    /// requests run one after another.
+    @ParameterizedTest
+    @CsvSource({"2500, true", "60000, false"})
+    void whyBlamesAFirewallOnlyIfARunningAgentStaysSilent(int silentMillis, boolean good)
+            throws IOException {
+        for (String target : List.of("b", b.container().toString())) {
+            b.host().dropAgentDatagrams(true);
+            agents.network()
+                    .after(
+                            Duration.ofMillis(silentMillis),
+                            () -> b.host().dropAgentDatagrams(false));
+            Explanation answer = why(a, null, target);
+            assertEquals(
+                    good ? List.of() : List.of("firewall-drops-gossip"),
+                    answer.findings().stream().map(Finding::code).toList(),
+                    answer::toString);
+            agents.pass(Duration.ofSeconds(5));
+        }
+    }
+
     @Test
     void acceptsOtherSpellingsOfNames() throws IOException {
         for (String name : List.of("B", "b.warren.internal", "“B.Warren.Internal.”")) {

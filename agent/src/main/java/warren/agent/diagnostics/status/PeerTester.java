@@ -51,7 +51,7 @@ import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
 
-/// Gathers [PeerEvidence]. Thread-safe; blocks for about 1.5 s if a peer does not answer.
+/// Gathers [PeerEvidence]. Thread-safe; blocks for 1.5 to 2.5 s if a peer does not answer.
 public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client, int tunnelPort) {
     /// If the peer's agent answers within this time, the other tests are skipped.
     private static final Duration QUICK = Duration.ofMillis(200);
@@ -147,6 +147,10 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
         PathEnd remote = direct.value();
         if (remote != null) {
             facts.add(Fact.AGENT_REPLY);
+        } else if (looksFirewalled(facts, forwarded.value())
+                && client.echoes(peer, 0, REQUEST_TIMEOUT)) {
+            facts.add(Fact.AGENT_REPLY);
+            remote = askSide(peer, target, facts);
         }
         List<HostPort> endpoints = peer.record().content().endpoints();
         int port = endpoints.isEmpty() ? tunnelPort : endpoints.getFirst().port();
@@ -162,6 +166,15 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
                 silentRelays(peer),
                 shared.successor(),
                 remote == null ? forwarded.value() : remote);
+    }
+
+    /// Whether the peer's tunnel and agent both run, but no request was answered. A busy agent
+    /// looks
+    /// the same if it resumes just after the requests time out, so it gets another request.
+    private static boolean looksFirewalled(Set<Fact> facts, @Nullable PathEnd forwarded) {
+        return facts.contains(Fact.PING_REPLY)
+                && !facts.contains(Fact.AGENT_REPLY)
+                && (facts.contains(Fact.PROBE_REPLY) || forwarded != null);
     }
 
     private List<String> silentRelays(Member peer) {
