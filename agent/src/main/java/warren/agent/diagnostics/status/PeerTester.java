@@ -169,8 +169,7 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
     }
 
     /// Whether the peer's tunnel and agent both run, but no request was answered. A busy agent
-    /// looks
-    /// the same if it resumes just after the requests time out, so it gets another request.
+    /// looks the same if it resumes just after the requests time out, so it gets another request.
     private static boolean looksFirewalled(Set<Fact> facts, @Nullable PathEnd forwarded) {
         return facts.contains(Fact.PING_REPLY)
                 && !facts.contains(Fact.AGENT_REPLY)
