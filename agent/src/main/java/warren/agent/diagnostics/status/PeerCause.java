@@ -172,8 +172,7 @@ record PeerCause(
     }
 
     private Finding agentSilent() {
-        // An open join port proves nothing: the kernel accepts connections even for a frozen agent.
-        if (peer.has(Fact.PROBE_REPLY) || (peer.remote() != null && !peer.has(Fact.PROBE_LOST))) {
+        if (peer.looksFirewalled()) {
             return dropsGossip();
         }
         String cause = "the agent of " + silence() + ", though its tunnel is up";

@@ -84,6 +84,13 @@ public record PeerEvidence(
         return has(Fact.PING_REPLY) || has(Fact.AGENT_REPLY);
     }
 
+    /// Whether the peer's tunnel and agent both run, but the agent is silent inside the tunnel.
+    boolean looksFirewalled() {
+        // An open join port proves nothing: the kernel accepts connections even for a frozen agent.
+        boolean agentRuns = has(Fact.PROBE_REPLY) || (remote != null && !has(Fact.PROBE_LOST));
+        return agentRuns && has(Fact.PING_REPLY) && !has(Fact.AGENT_REPLY);
+    }
+
     /// Whether anything authenticated has recently come from the peer, by any path.
     boolean isRunning() {
         return isConnected() || remote != null || has(Fact.PROBE_REPLY) || has(Fact.STILL_SENDING);

@@ -78,8 +78,18 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
 
     /// @param target a container that the peer should check too
     public PeerEvidence test(SilentPeer silentPeer, @Nullable IpAddress target) {
+        PeerEvidence evidence = testOnce(silentPeer, target, Set.of());
+        // A busy agent looks firewalled too, if it resumes just after the requests time out.
+        return evidence.looksFirewalled() && client.echoes(silentPeer.member(), 0, REQUEST_TIMEOUT)
+                ? testOnce(silentPeer, target, Set.of(Fact.AGENT_REPLY))
+                : evidence;
+    }
+
+    private PeerEvidence testOnce(
+            SilentPeer silentPeer, @Nullable IpAddress target, Set<Fact> known) {
         Member peer = silentPeer.member();
         Set<Fact> facts = ConcurrentHashMap.newKeySet();
+        facts.addAll(known);
         List<AsyncResult<?>> running = new ArrayList<>();
         running.add(check(facts, Fact.AGENT_REPLY, () -> client.echoes(peer, 0, PING_TIMEOUT)));
         AsyncResult.await(core.host(), running, QUICK);
@@ -147,10 +157,6 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
         PathEnd remote = direct.value();
         if (remote != null) {
             facts.add(Fact.AGENT_REPLY);
-        } else if (looksFirewalled(facts, forwarded.value())
-                && client.echoes(peer, 0, REQUEST_TIMEOUT)) {
-            facts.add(Fact.AGENT_REPLY);
-            remote = askSide(peer, target, facts);
         }
         List<HostPort> endpoints = peer.record().content().endpoints();
         int port = endpoints.isEmpty() ? tunnelPort : endpoints.getFirst().port();
@@ -166,14 +172,6 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
                 silentRelays(peer),
                 shared.successor(),
                 remote == null ? forwarded.value() : remote);
-    }
-
-    /// Whether the peer's tunnel and agent both run, but no request was answered. A busy agent
-    /// looks the same if it resumes just after the requests time out, so it gets another request.
-    private static boolean looksFirewalled(Set<Fact> facts, @Nullable PathEnd forwarded) {
-        return facts.contains(Fact.PING_REPLY)
-                && !facts.contains(Fact.AGENT_REPLY)
-                && (facts.contains(Fact.PROBE_REPLY) || forwarded != null);
     }
 
     private List<String> silentRelays(Member peer) {
