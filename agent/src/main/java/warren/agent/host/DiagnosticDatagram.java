@@ -14,6 +14,8 @@ public final class DiagnosticDatagram {
     private static final int HEADER = 9;
     private static final byte REQUEST = 1;
     private static final byte RESPONSE = 2;
+    private static final byte[] ECHO =
+            MemberQuestion.about(MemberQuestion.Ask.ECHO, "", null).json();
 
     private DiagnosticDatagram() {}
 
@@ -51,8 +53,12 @@ public final class DiagnosticDatagram {
 
     /// The JSON of an echo request whose datagram has at least this length.
     public static byte[] echo(int length) {
-        return padded(
-                MemberQuestion.about(MemberQuestion.Ask.ECHO, "", null).json(), length - HEADER);
+        return padded(ECHO, length - HEADER);
+    }
+
+    /// Whether the JSON is a result of [#echo].
+    public static boolean isEcho(byte[] json) {
+        return Arrays.equals(json, padded(ECHO, json.length));
     }
 
     /// Appends spaces, which JSON ignores. Never shortens.

@@ -34,7 +34,7 @@ public final class DiagnosticTransport {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
 
-    /// Handles requests. Called on any thread; may block.
+    /// Handles requests. Called on any thread; may block, except for an echo request.
     public interface Handler {
         /// @return null to send no response
         byte @Nullable [] handle(IpAddress from, byte[] request) throws IOException;
@@ -90,17 +90,30 @@ public final class DiagnosticTransport {
         byte[] content = DiagnosticDatagram.json(datagram);
         if (response) {
             responses.computeIfPresent(id, (_, _) -> content);
+        } else if (DiagnosticDatagram.isEcho(content)) {
+            // The limits do not apply, because the sender would count a dropped echo request as
+            // packet loss or as a firewall.
+            respond(id, content);
         } else if (inProgress.add(id)) {
             long fromPeer = inProgress.stream().filter(it -> it.peer.equals(from)).count();
             if (fromPeer <= MAX_PER_MEMBER && permits.tryAcquire()) {
-                host.start("diagnostic", () -> handle(id, content));
+                host.start("diagnostic", () -> respondAndRelease(id, content));
             } else {
                 inProgress.remove(id);
             }
         }
     }
 
-    private void handle(RequestId id, byte[] request) {
+    private void respondAndRelease(RequestId id, byte[] request) {
+        try {
+            respond(id, request);
+        } finally {
+            inProgress.remove(id);
+            permits.release();
+        }
+    }
+
+    private void respond(RequestId id, byte[] request) {
         try {
             byte[] response = handler.handle(id.peer, request);
             if (response != null) {
@@ -112,9 +125,6 @@ public final class DiagnosticTransport {
                     "diagnostic request failed from={0} reason={1}",
                     id.peer,
                     e.getMessage());
-        } finally {
-            inProgress.remove(id);
-            permits.release();
         }
     }
 }

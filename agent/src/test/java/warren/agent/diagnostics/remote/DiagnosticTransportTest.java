@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.remote;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.host.AgentSocket;
+import warren.agent.host.DiagnosticDatagram;
+import warren.agent.host.GossipSocket;
+import warren.agent.host.Host;
+import warren.agent.host.Loop;
+import warren.control.MemberQuestion;
+import warren.net.IpAddress;
+
+/// The limits on concurrent requests, on a host whose threads run only when the test runs them.
+class DiagnosticTransportTest {
+    private static final byte[] WHY = MemberQuestion.about(MemberQuestion.Ask.WHY, "", "b").json();
+
+    private final List<Runnable> threads = new ArrayList<>();
+    private final List<Long> answered = new ArrayList<>();
+    private Loop.TimerHandler bind;
+    private GossipSocket.Receiver receiver;
+    private long nextNumber;
+
+    @BeforeEach
+    void openTransport() throws IOException {
+        Host host = stub(Host.class, (_, method, args) -> callHost(method.getName(), args));
+        var socket = new AgentSocket(host, IpAddress.parse("fd00::100"));
+        var _ = new DiagnosticTransport(host, socket, (_, request) -> request);
+        bind.run(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 4", "10, 16"})
+    void answersEchoesWhileSlowRequestsFillTheLimit(int members, int limit) {
+        for (int i = 0; i < 40; i++) {
+            request(i % members, WHY);
+        }
+        long small = request(0, DiagnosticDatagram.echo(0));
+        long large = request(0, DiagnosticDatagram.echo(1400));
+
+        assertEquals(List.of(small, large), answered);
+        assertEquals(limit, threads.size());
+    }
+
+    @Test
+    void acceptsRequestsAgainAfterEarlierRequestsFinish() {
+        for (int i = 0; i < 40; i++) {
+            long number = request(0, WHY);
+            threads.removeFirst().run();
+            assertEquals(number, answered.removeFirst());
+        }
+    }
+
+    private long request(int member, byte[] json) {
+        receiver.onDatagram(
+                IpAddress.parse("fd00::" + member), DiagnosticDatagram.request(nextNumber, json));
+        return nextNumber++;
+    }
+
+    private Object callHost(String method, Object[] args) {
+        return switch (method) {
+            case "random" -> new Random(1);
+            case "start" -> threads.add((Runnable) args[1]);
+            case "loop" -> {
+                bind = (Loop.TimerHandler) args[1];
+                yield null;
+            }
+            case "openGossip" -> {
+                receiver = (GossipSocket.Receiver) args[2];
+                yield stub(
+                        GossipSocket.class,
+                        (_, _, sent) -> answered.add(DiagnosticDatagram.number((byte[]) sent[1])));
+            }
+            default -> throw new UnsupportedOperationException(method);
+        };
+    }
+
+    private static <T> T stub(Class<T> type, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+}
