@@ -71,6 +71,8 @@ record UdpGossipSocket(DatagramChannel channel, int port) implements GossipSocke
                 if (channel.isOpen()) {
                     LOG.log(Level.DEBUG, "gossip not received reason={0}", e.getMessage());
                 }
+            } catch (RuntimeException e) { // one datagram must not stop all later ones
+                LOG.log(Level.ERROR, "handling a datagram failed", e);
             }
         }
     }
