@@ -60,7 +60,8 @@ final class FailedEndpoints {
     void failed(Endpoint endpoint, TunnelHealth reason, boolean trial, long nowNanos) {
         // Both ends run a trial. If the peer gives up first, this end sees only silence, which is
         // no sign that the reported fault has ended.
-        TunnelHealth fault = reason.blamesPath() ? reason : confirmed(nowNanos);
+        TunnelHealth earlier = isEmpty() ? null : confirmed;
+        TunnelHealth fault = reason.blamesPath() ? reason : earlier;
         confirmed = trial && count > 0 ? fault : null;
         Failure failure = failures.computeIfAbsent(endpoint, _ -> new Failure());
         if (trial && count == 0) {

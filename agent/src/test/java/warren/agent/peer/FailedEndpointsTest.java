@@ -107,6 +107,15 @@ class FailedEndpointsTest {
     }
 
     @Test
+    void anEarlyTrialThatThePeerEndsFirstKeepsTheReportedFault() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.failed(IPV4, FILTERED, true, at(17));
+        failed.filterGone(IPV4);
+        failed.failed(IPV4, SILENT, true, at(80));
+        assertEquals(FILTERED, failed.confirmed(at(81)));
+    }
+
+    @Test
     void silenceDoesNotBringBackAFaultThatHasEnded() {
         failed.failed(IPV4, FILTERED, false, at(0));
         failed.failed(IPV4, FILTERED, true, at(17));
