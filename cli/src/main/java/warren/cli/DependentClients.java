@@ -49,10 +49,9 @@ final class DependentClients {
     static Set<String> find(
             AgentClient agent, String entryPoint, Set<String> others, Set<String> expiring)
             throws IOException {
-        List<Report> connections =
-                reports(agent, others, Set.of(entryPoint)).stream()
-                        .filter(Report::isToEntryPoint)
-                        .toList();
+        List<Report> paths = reports(agent, others, Set.of(entryPoint));
+        List<Report> connections = paths.stream().filter(Report::isToEntryPoint).toList();
+        Set<String> responded = clients(paths, Report::fromClient);
         Set<String> clients =
                 clients(connections, it -> it.works() || !expiring.contains(it.client()));
         Set<String> connected = clients(connections, Report::works);
@@ -66,10 +65,12 @@ final class DependentClients {
                             && !other.fromClient()
                             && other.path().pathInfo().peerRole() == PathInfo.Role.CLIENT;
             // For example, a laptop has moved to a network with UDP since its entry point died.
+            // A peer that did not respond may be a client in the same office.
             boolean needsNone =
                     !withPath.contains(other.client())
                             && other.fromClient()
                             && other.worksDirectly()
+                            && responded.contains(other.peer())
                             && !clients.contains(other.peer());
             if (usesAnother || knowsAnother || needsNone) {
                 dependent.remove(other.client());

@@ -25,6 +25,12 @@ import warren.control.api.RowDetail;
 import warren.control.api.RowDetail.CellDetail;
 
 final class EntryPointWarningsTest {
+    private enum OtherNode {
+        MEMBER,
+        CLIENT,
+        SILENT
+    }
+
     @TempDir Path directory;
     private FakeAgent agent;
 
@@ -122,35 +128,44 @@ final class EntryPointWarningsTest {
                 agent.requests().stream().filter(it -> it.contains("/v1/matrix")).toList());
     }
 
-    /// This node, `client`, has lost its connection to `entry`, and reports its path to `other`.
+    /// This node, `client`, reports its paths to `entry` and to `other`.
     @ParameterizedTest
     @CsvSource({
         // The client has moved to a network that allows UDP.
-        "DIRECT, , false, false",
-        "VXLAN, , false, false",
+        "NONE, DIRECT, , MEMBER, false",
+        "NONE, VXLAN, , MEMBER, false",
+        // The client still uses its entry point.
+        "WEBSOCKET, DIRECT, , MEMBER, true",
         // The relay may be the entry point itself.
-        "RELAYED, , false, true",
+        "NONE, RELAYED, , MEMBER, true",
         // The other node is in the same office, and depends on the same entry point.
-        "DIRECT, , true, true",
+        "NONE, DIRECT, , CLIENT, true",
+        "NONE, DIRECT, , SILENT, true",
         // The other node is an entry point that is dead too.
-        "NONE, ENTRY_POINT, false, true",
-        "NONE, , false, true"
+        "NONE, NONE, ENTRY_POINT, SILENT, true",
+        "NONE, NONE, , MEMBER, true"
     })
-    void aFormerClientIsNamedUnlessItReachesTheClusterAnotherWay(
-            PathInfo.Kind path, PathInfo.Role role, boolean otherIsClient, boolean warns) {
+    void aClientIsNamedUnlessItReachesTheClusterAnotherWay(
+            PathInfo.Kind entryPath,
+            PathInfo.Kind path,
+            PathInfo.Role role,
+            OtherNode other,
+            boolean warns) {
         answerEvictionAs("client");
         agent.answer(
                 "/v1/peers",
                 200,
                 List.of(peer("entry", "none", true), peer("other", "none", false)).toString());
-        CellDetail lost = cell("entry", PathInfo.Kind.NONE, PathInfo.Role.ENTRY_POINT);
-        agent.answer(
-                "/v1/matrix",
-                200,
-                List.of(
-                                row("client", lost, cell("other", path, role)),
-                                otherIsClient ? row("other", lost) : row("other"))
-                        .toString());
+        CellDetail toEntry = cell("entry", entryPath, PathInfo.Role.ENTRY_POINT);
+        String ownRow = row("client", toEntry, cell("other", path, role));
+        List<String> rows =
+                switch (other) {
+                    case MEMBER ->
+                            List.of(ownRow, row("other", cell("entry", PathInfo.Kind.NONE, null)));
+                    case CLIENT -> List.of(ownRow, row("other", toEntry));
+                    case SILENT -> List.of(ownRow);
+                };
+        agent.answer("/v1/matrix", 200, rows.toString());
         String warnings = evict("entry");
         assertEquals(warns, warnings.contains("no other entry point: client"), warnings);
     }
