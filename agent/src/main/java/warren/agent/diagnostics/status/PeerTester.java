@@ -51,7 +51,8 @@ import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
 
-/// Gathers [PeerEvidence]. Thread-safe; blocks for 1.5 to 2.5 s if a peer does not answer.
+/// Gathers [PeerEvidence]. Thread-safe; blocks for 1.5 to 2.5 s if a peer does not answer, and for
+/// up to 6 s if a peer answers late.
 public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client, int tunnelPort) {
     /// If the peer's agent answers within this time, the other tests are skipped.
     private static final Duration QUICK = Duration.ofMillis(200);

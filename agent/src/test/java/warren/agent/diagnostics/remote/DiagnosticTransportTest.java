@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.remote;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -25,6 +26,10 @@ import warren.net.IpAddress;
 class DiagnosticTransportTest {
     private static final byte[] WHY = MemberQuestion.about(MemberQuestion.Ask.WHY, "", "b").json();
 
+    /// The echo request as earlier releases send it.
+    private static final byte[] RELEASED_ECHO =
+            "{\"ask\":\"echo\",\"node\":\"\",\"target\":null,\"by\":null}".getBytes(UTF_8);
+
     private final List<Runnable> threads = new ArrayList<>();
     private final List<Long> answered = new ArrayList<>();
     private Loop.TimerHandler bind;
@@ -45,7 +50,7 @@ class DiagnosticTransportTest {
         for (int i = 0; i < 40; i++) {
             request(i % members, WHY);
         }
-        long small = request(0, DiagnosticDatagram.echo(0));
+        long small = request(0, RELEASED_ECHO);
         long large = request(0, DiagnosticDatagram.echo(1400));
 
         assertEquals(List.of(small, large), answered);
