@@ -107,8 +107,12 @@ test_project() {
 # System tests mostly wait for timers and processes, so the lanes that can fill every core run at a lower priority.
 # The guests and packages keep theirs: each is a long chain on one core, which would otherwise be left to run alone.
 system_lane() {
-    local suite
-    step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' "${maven_arguments[@]}"
+    local suite forks=()
+    # With --all, the other lanes keep a small machine busy. The usual six classes at once would leave each thread a
+    # tenth of a core, which is too little for a new agent's first TLS handshake.
+    if [[ $all ]] && (($(nproc) < 4)); then forks=(-Dtest.forks=3); fi
+    step "Maven (systemtest)" maven_tests -pl systemtest -am -Dtest='warren/systemtest/**/*Test' \
+        "${forks[@]}" "${maven_arguments[@]}"
     for suite in "${debian_suites[@]:?}"; do only_with_all step "nft of $suite" nft_tests "$suite"; done
     only_with_all step "without the fast path" run_profile "fast-path = off" no-fast-path
     only_with_all step "Docker 20.10" run_profile "Docker 20.10" oldest-docker
