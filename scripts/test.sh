@@ -105,7 +105,7 @@ test_project() {
 }
 
 # System tests mostly wait for timers and processes, so the lanes that can fill every core run at a lower priority.
-# The guests and packages keep theirs: each is a long chain on one core, which would otherwise be left to run alone.
+# The guests and packages do not: each is a long chain on one core, which would otherwise be left to run alone.
 system_lane() {
     local suite forks=()
     # With --all, the other lanes keep a small machine busy. The usual six classes at once would leave each thread a
@@ -131,6 +131,8 @@ module_lane() {
 fresh_machine_lane() { only_with_all check systemtest/fresh-machine "$root/systemtest/fresh-machine"; }
 
 guest_lane() {
+    # With the long tests, this guest needs a core for most of an hour, and so decides when the run ends.
+    if [[ $all ]] && ((EUID == 0)); then renice -n -5 "$BASHPID" >/dev/null; fi
     step "${default_suite:?} guest" kernel_tests "$default_suite" "${excluded_tags[@]/#/--exclude-tag=}"
 }
 
