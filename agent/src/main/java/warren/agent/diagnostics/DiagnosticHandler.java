@@ -51,7 +51,7 @@ record DiagnosticHandler(
                     ? null
                     : client.request(other, request.by(null), FORWARD_TIMEOUT);
         }
-        Member about = request.node().isEmpty() ? null : client.find(request.node());
+        Member about = client.find(request.node());
         String target = Objects.requireNonNullElse(request.target(), "");
         return switch (request.ask()) {
             case ECHO ->

@@ -15,6 +15,7 @@ import warren.agent.map.LiveMap;
 import warren.agent.peer.PathLoop;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
 import warren.control.MemberQuestion;
 
 /// Looks up other members and sends them diagnostic requests. Thread-safe.
@@ -33,8 +34,14 @@ public record DiagnosticClient(
     }
 
     /// @param id the node ID in hex, as requests carry it
+    /// @return null if the ID is unknown or malformed
     public @Nullable Member find(String id) {
-        return find(member -> member.id().toString().equals(id));
+        try {
+            NodeId parsed = NodeId.parse(id);
+            return find(member -> member.id().equals(parsed));
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
     }
 
     /// The members that are alive and have a working session with this node.
