@@ -92,8 +92,10 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
         Set<Fact> facts = ConcurrentHashMap.newKeySet();
         facts.addAll(known);
         List<AsyncResult<?>> running = new ArrayList<>();
-        running.add(check(facts, Fact.AGENT_REPLY, () -> client.echoes(peer, 0, PING_TIMEOUT)));
-        AsyncResult.await(core.host(), running, QUICK);
+        if (!facts.contains(Fact.AGENT_REPLY)) {
+            running.add(check(facts, Fact.AGENT_REPLY, () -> client.echoes(peer, 0, PING_TIMEOUT)));
+            AsyncResult.await(core.host(), running, QUICK);
+        }
         AsyncResult<PathEnd> direct = client.async(() -> askSide(peer, target, facts));
         running.add(direct);
         AsyncResult<PathEnd> forwarded = new AsyncResult<>();
