@@ -118,13 +118,21 @@ final class UdpProbeSocket implements ProbeSocket {
                 int _ = poll.await(-1);
                 UdpSocket ready = poll.readable(v4) ? port.v4() : port.v6().orElse(port.v4());
                 if (ready.receive(in) > 0 && in.sourcePort(0) > 0) { // 0 cannot be answered
-                    receiver.onDatagram(source(in), payload(in));
+                    deliver(in, receiver);
                 }
             }
             port.close();
             closeEvent.close();
         } catch (ErrnoException e) {
             LOG.log(Level.WARNING, "path probes stopped reason={0}", e.getMessage());
+        }
+    }
+
+    private static void deliver(ReceiveBatch in, Receiver receiver) {
+        try {
+            receiver.onDatagram(source(in), payload(in));
+        } catch (RuntimeException e) { // one datagram must not stop all later ones
+            LOG.log(Level.ERROR, "handling a path probe failed", e);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -149,5 +150,20 @@ class ProbeSocketTest {
         DatagramPacket received = new DatagramPacket(new byte[100], 100);
         tunnelB.receive(received);
         assertEquals(4, received.getLength());
+    }
+
+    @Test
+    void keepsReceivingAfterTheReceiverThrows() throws Exception {
+        Machine machine = lan.machine("c", 3);
+        var secondByte = new CompletableFuture<Byte>();
+        ProbeSocket.Receiver receiver = (_, payload) -> secondByte.complete(payload[1]);
+        try (ProbeSocket socket = inside(machine, () -> UdpProbeSocket.open(receiver));
+                DatagramSocket sender = inside(machine, () -> new DatagramSocket())) {
+            sender.connect(InetAddress.getLoopbackAddress(), socket.port());
+            sender.send(new DatagramPacket(new byte[1], 1)); // too short, so the receiver throws
+            sender.send(new DatagramPacket(new byte[] {0, 7}, 2));
+
+            assertEquals((byte) 7, secondByte.get(20, TimeUnit.SECONDS));
+        }
     }
 }
