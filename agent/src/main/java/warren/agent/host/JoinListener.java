@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.PortHolder;
 import warren.cluster.join.JoinLimiter;
@@ -51,10 +50,6 @@ final class JoinListener implements Closeable {
     /// How often connections that are past their deadline are closed.
     private static final Duration REAP_PERIOD = Duration.ofSeconds(1);
 
-    /// The log gets at most one line about failed joins per interval, since unauthenticated clients
-    /// can cause any number of failures.
-    private static final long LINE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /// The longest message of a joining node is its record with a proof.
     private static final int CHUNK = 2 << 10;
 
@@ -68,7 +63,7 @@ final class JoinListener implements Closeable {
     /// does not read has none, so another thread closes such a connection.
     private final Map<Socket, Long> connections = new ConcurrentHashMap<>();
 
-    private final AtomicLong nextLineNanos = new AtomicLong(System.nanoTime());
+    private final JoinLogLimiter logLimiter = new JoinLogLimiter();
 
     private JoinListener(ServerSocket server, JoinHandler handler) {
         this.server = server;
@@ -183,12 +178,8 @@ final class JoinListener implements Closeable {
     }
 
     private void logFailure(IpAddress source, @Nullable String reason) {
-        long nowNanos = System.nanoTime();
-        long nextNanos = nextLineNanos.get();
-        boolean due =
-                nextNanos - nowNanos <= 0
-                        && nextLineNanos.compareAndSet(nextNanos, nowNanos + LINE_INTERVAL_NANOS);
-        Level level = due ? Level.INFO : Level.DEBUG;
+        Level level =
+                logLimiter.allows(source, reason, System.nanoTime()) ? Level.INFO : Level.DEBUG;
         LOG.log(level, "join failed source={0} reason={1}", source, reason);
     }
 
