@@ -7,6 +7,7 @@ import static warren.lab.TwoSites.CONTAINER;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
@@ -43,16 +44,14 @@ public final class Traffic {
                                 .isBlank());
         stream = start(sites.a, "iperf3 -t 3600 -i 0 -b 1M -l 2K -c " + ADDRESS_B);
         ping = start(sites.a, "ping -n -D -i 0.01 " + ADDRESS_B);
-        awaitProgress();
-        lostBefore = lostSegments();
+        lostBefore = awaitLostSegments();
     }
 
     /// Waits for more traffic, then stops it.
     ///
     /// @throws LabException if the TCP connection broke
     public Result stop() {
-        awaitProgress();
-        long lostSegments = Math.max(0, lostSegments() - lostBefore);
+        long lostSegments = Math.max(0, awaitLostSegments() - lostBefore);
         ping.signal("INT");
         stream.signal("KILL");
         server.signal("KILL");
@@ -93,10 +92,25 @@ public final class Traffic {
         return REPLY.matcher(ping.output()).results().toList();
     }
 
-    private long lostSegments() {
-        JsonNode sender = counters(sites.a);
-        return sender.required("TcpRetransSegs").asLong()
-                - sender.required("TcpExtTCPDSACKRecvSegs").asLong();
+    /// Waits for more traffic, then returns how many segments were lost since the container
+    /// started.
+    ///
+    /// On a busy machine, TCP also retransmits segments that are only late. Such a segment looks
+    /// lost until the receiver reports the duplicate. This method therefore waits until all
+    /// retransmissions are reported as duplicates, or until traffic flows without a retransmission.
+    private long awaitLostSegments() {
+        AtomicLong lost = new AtomicLong();
+        Await.until(
+                "TCP delivers data without a retransmission",
+                () -> {
+                    long before = counters(sites.a).required("TcpRetransSegs").asLong();
+                    awaitProgress();
+                    JsonNode sender = counters(sites.a);
+                    long retransmitted = sender.required("TcpRetransSegs").asLong();
+                    lost.set(retransmitted - sender.required("TcpExtTCPDSACKRecvSegs").asLong());
+                    return retransmitted == before || lost.get() == 0;
+                });
+        return lost.get();
     }
 
     private static JsonNode counters(WarrenNode node) {
