@@ -40,7 +40,7 @@ record DiagnosticHandler(
     /// @return null to send no response
     byte @Nullable [] handle(IpAddress from, byte[] json) throws IOException {
         MemberQuestion request = Message.read(MemberQuestion.class, json);
-        if (client.find(member -> member.address().equals(from)) == null) {
+        if (client.map().get().memberAt(from) == null) {
             return null;
         }
         if (request.by() != null) {
@@ -51,19 +51,27 @@ record DiagnosticHandler(
                     ? null
                     : client.request(other, request.by(null), FORWARD_TIMEOUT);
         }
-        Member about = client.find(request.node());
         String target = Objects.requireNonNullElse(request.target(), "");
         return switch (request.ask()) {
             case ECHO ->
                     DiagnosticDatagram.padded(
                             new ContainerStatus("", inspector.hostAddress()).json(), json.length);
             case WHY -> why(request.node(), target);
-            case SIDE -> about == null ? null : side(about, request.target());
-            case PING -> about == null ? null : ping.ping(about, null).json();
+            case SIDE -> {
+                Member peer = client.find(request.node());
+                yield peer == null ? null : side(peer, request.target());
+            }
+            case PING -> {
+                Member peer = client.find(request.node());
+                yield peer == null ? null : ping.ping(peer, null).json();
+            }
             case PATHS -> matrix.handle(target).json();
             case ACCESS -> encode(rules.handle(request.node(), target));
             case RULES -> Message.json(ruleList.handle(target));
-            case KNOCK -> about == null ? null : encode(joinPort.connectTo(about, target));
+            case KNOCK -> {
+                Member peer = client.find(request.node());
+                yield peer == null ? null : encode(joinPort.connectTo(peer, target));
+            }
         };
     }
 

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.DiagnosticDatagram;
@@ -29,16 +28,11 @@ public record DiagnosticClient(
     /// How much longer a member may take if its agent is known to be running.
     private static final int BUSY_TIMEOUT_FACTOR = 3;
 
-    public @Nullable Member find(Predicate<Member> which) {
-        return map.get().view().members().stream().filter(which).findFirst().orElse(null);
-    }
-
     /// @param id the node ID in hex, as requests carry it
     /// @return null if the ID is unknown or malformed
     public @Nullable Member find(String id) {
         try {
-            NodeId parsed = NodeId.parse(id);
-            return find(member -> member.id().equals(parsed));
+            return map.get().member(NodeId.parse(id));
         } catch (IllegalArgumentException _) {
             return null;
         }
