@@ -8,6 +8,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.TimeUnit;
 import warren.linux.EventFd;
 import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
@@ -18,6 +19,7 @@ import warren.linux.udp.UdpPort;
 import warren.linux.udp.UdpSocket;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
+import warren.net.limit.TokenBucket;
 
 /// The UDP sockets for path probes, one per address family. One thread receives, another sends.
 final class UdpProbeSocket implements ProbeSocket {
@@ -34,6 +36,9 @@ final class UdpProbeSocket implements ProbeSocket {
     private final EventFd closeEvent;
     private final SendBatch out = new SendBatch(Arena.ofAuto(), 1);
     private final MemorySegment outgoing = Arena.ofAuto().allocate(MAX_PAYLOAD);
+
+    /// Limits the errors that the receiving thread logs, because any host may send datagrams.
+    private final TokenBucket errorLines = new TokenBucket(1, TimeUnit.MINUTES.toNanos(1));
 
     private UdpProbeSocket(UdpPort port, EventFd closeEvent) {
         this.port = port;
@@ -128,11 +133,12 @@ final class UdpProbeSocket implements ProbeSocket {
         }
     }
 
-    private static void deliver(ReceiveBatch in, Receiver receiver) {
+    private void deliver(ReceiveBatch in, Receiver receiver) {
         try {
             receiver.onDatagram(source(in), payload(in));
         } catch (RuntimeException e) { // one datagram must not stop all later ones
-            LOG.log(Level.ERROR, "handling a path probe failed", e);
+            Level level = errorLines.take(System.nanoTime()) ? Level.ERROR : Level.DEBUG;
+            LOG.log(level, "handling a path probe failed", e);
         }
     }
 
