@@ -2,7 +2,6 @@
 package warren.agent.diagnostics.doctor;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import warren.agent.diagnostics.remote.AsyncResult;
@@ -14,21 +13,22 @@ import warren.agent.websocket.EntryDialing;
 import warren.net.WebSocketUrl;
 import warren.websocket.DialException;
 import warren.websocket.DialException.Kind;
+import warren.websocket.JoinStream;
 import warren.websocket.ProxySettings;
 
 /// Tests this node's own entry point by connecting to the URL that it advertises. Thread-safe.
 public record EntryPointCheck(Host host, DiagnosticClient client, ProxySettings proxies) {
     private static final String ABOUT = "entry point";
-    private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     /// Errors from a server with the right certificate. Other nodes would get them too. Any other
     /// failure may be limited to this host, for example behind a router without hairpin NAT.
     private static final Set<Kind> CONCLUSIVE =
             Set.of(Kind.REDIRECT, Kind.NOT_FOUND, Kind.BAD_GATEWAY, Kind.NO_UPGRADE);
 
+    /// Waits as long as a joining node would, so that a slow entry point does not look blocked.
     CheckResult run(WebSocketUrl url) {
         AsyncResult<CheckResult> dialed = client.async(() -> dial(url));
-        AsyncResult.await(host, List.of(dialed), TIMEOUT);
+        AsyncResult.await(host, List.of(dialed), JoinStream.OPEN_TIMEOUT);
         CheckResult result = dialed.value();
         return result != null
                 ? result

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,6 +17,7 @@ import warren.agent.host.DiagnosticDatagram;
 import warren.agent.host.GossipSocket;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.host.Stubs;
 import warren.control.MemberQuestion;
 import warren.net.IpAddress;
 
@@ -38,7 +37,7 @@ class DiagnosticTransportTest {
 
     @BeforeEach
     void openTransport() throws IOException {
-        Host host = stub(Host.class, (_, method, args) -> callHost(method.getName(), args));
+        Host host = Stubs.of(Host.class, (_, method, args) -> callHost(method.getName(), args));
         var socket = new AgentSocket(host, IpAddress.parse("fd00::100"));
         var _ = new DiagnosticTransport(host, socket, (_, request) -> request);
         bind.run(0);
@@ -82,16 +81,11 @@ class DiagnosticTransportTest {
             }
             case "openGossip" -> {
                 receiver = (GossipSocket.Receiver) args[2];
-                yield stub(
+                yield Stubs.of(
                         GossipSocket.class,
                         (_, _, sent) -> answered.add(DiagnosticDatagram.number((byte[]) sent[1])));
             }
             default -> throw new UnsupportedOperationException(method);
         };
-    }
-
-    private static <T> T stub(Class<T> type, InvocationHandler handler) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }
