@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.agent.config.AgentConfig;
 import warren.agent.host.Host;
 import warren.agent.host.LinuxHost;
+import warren.agent.host.Stubs;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.agent.tunnel.FakeTunnel;
@@ -55,7 +55,6 @@ class DaemonLockTest {
                     kernel.acquire();
                     throw new IOException("no kernel");
                 };
-        Class<?>[] types = {Host.class};
-        return (Host) Proxy.newProxyInstance(Host.class.getClassLoader(), types, handler);
+        return Stubs.of(Host.class, handler);
     }
 }

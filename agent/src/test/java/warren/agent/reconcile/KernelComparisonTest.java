@@ -4,11 +4,11 @@ package warren.agent.reconcile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import warren.agent.host.Stubs;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.DesiredState;
 import warren.agent.kernel.FakeKernel;
@@ -24,14 +24,12 @@ class KernelComparisonTest {
     private int reads;
 
     private final Kernel counting =
-            (Kernel)
-                    Proxy.newProxyInstance(
-                            Kernel.class.getClassLoader(),
-                            new Class<?>[] {Kernel.class},
-                            (_, method, arguments) -> {
-                                reads++;
-                                return method.invoke(kernel, arguments);
-                            });
+            Stubs.of(
+                    Kernel.class,
+                    (_, method, arguments) -> {
+                        reads++;
+                        return method.invoke(kernel, arguments);
+                    });
 
     @BeforeEach
     void converge() throws IOException {
