@@ -29,8 +29,8 @@ import warren.websocket.DialException.Kind;
 ///
 /// @param authorities see [ServerTrust]
 record Dialer(ProxySettings proxies, List<Path> authorities) {
-    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
-    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
 
     /// @param watchdog closes the connection after the handshake timeout, so the caller must set a
     ///     new condition

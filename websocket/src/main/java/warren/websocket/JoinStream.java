@@ -15,10 +15,6 @@ public final class JoinStream implements Closeable {
     /// A little longer than the agent allows for a join exchange.
     static final Duration TIMEOUT = Duration.ofSeconds(12);
 
-    /// How long [#open] may take for one address, without the DNS lookup.
-    public static final Duration OPEN_TIMEOUT =
-            Dialer.CONNECT_TIMEOUT.plus(Dialer.HANDSHAKE_TIMEOUT).plus(TIMEOUT);
-
     /// The entry point works, but its agent does not run.
     public static final class AgentStoppedException extends IOException {
         private static final long serialVersionUID = 1;

@@ -66,6 +66,7 @@ public final class MemoryHost implements Host {
 
     private @Nullable JoinHandler joinHandler;
     private boolean losesWelcomes;
+    private boolean webSocketDialsHang;
     private boolean relayPortTaken;
     private @Nullable Path relayDirectory;
     private @Nullable Path webSocketDirectory;
@@ -143,7 +144,20 @@ public final class MemoryHost implements Host {
 
     @Override
     public void start(String name, Runnable work) {
-        network.time().at(nanoTime(), work);
+        network.time().at(nanoTime(), () -> runUntilBlocked(work));
+    }
+
+    /// Ends a simulated thread that would block forever, because all of them share one real thread.
+    private static final class BlockedForever extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
+    private static void runUntilBlocked(Runnable work) {
+        try {
+            work.run();
+        } catch (BlockedForever _) {
+            // The other simulated threads continue.
+        }
     }
 
     @Override
@@ -402,6 +416,9 @@ public final class MemoryHost implements Host {
         if (url.address() == null) {
             throw new IOException("unknown host");
         }
+        if (webSocketDialsHang) {
+            throw new BlockedForever();
+        }
         return network.dial(this, url.address(), true);
     }
 
@@ -426,6 +443,11 @@ public final class MemoryHost implements Host {
     /// Runs the action as soon as the join port opens.
     public void onListen(Runnable action) {
         listening = action;
+    }
+
+    /// Blocks every thread from [#start] that connects to an entry point.
+    public void hangWebSocketDials() {
+        webSocketDialsHang = true;
     }
 
     /// Whether another program uses the join port.

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.AgentConfig;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.join.Invitation;
@@ -213,11 +214,33 @@ class EntryPointTest {
     @CsvSource({"'', GOOD", "websocket-url = wss://a.example, UNKNOWN"})
     void doctorDialsTheNodesOwnUrl(String setting, Step.State state) throws IOException {
         configure("websocket = 443\n" + setting);
-        assertEquals(
-                List.of(state),
+        assertEquals(state, doctorsEntryPointStep().state());
+    }
+
+    /// A TLS handshake may take 15 s, and released clients wait 20 s for the report. A silent peer
+    /// makes the other tests of the report slow too.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doctorReportsInTimeIfItsConnectionHangs(boolean peerIsSilent) throws IOException {
+        configure("websocket = 443");
+        entry.host().hangWebSocketDials();
+        agents.network().connect((_, _) -> !peerIsSilent);
+        long startNanos = entry.host().nanoTime();
+
+        Step step = doctorsEntryPointStep();
+
+        long seconds = Duration.ofNanos(entry.host().nanoTime() - startNanos).toSeconds();
+        assertTrue(seconds >= 15 && seconds < 18, seconds + " s");
+        assertEquals(Step.State.UNKNOWN, step.state());
+        assertTrue(step.text().contains("is still connecting"), step.text());
+    }
+
+    private Step doctorsEntryPointStep() throws IOException {
+        List<Step> steps =
                 entry.daemon().call(Routes.DOCTOR).steps().stream()
                         .filter(it -> it.about().equals("entry point"))
-                        .map(Step::state)
-                        .toList());
+                        .toList();
+        assertEquals(1, steps.size(), steps.toString());
+        return steps.getFirst();
     }
 }

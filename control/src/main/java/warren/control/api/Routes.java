@@ -58,9 +58,6 @@ public final class Routes {
     /// Requests that change the node may have to wait until the tunnel's process has started.
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
 
-    /// Testing a slow entry point can take about 30 s, in addition to the other tests.
-    private static final Duration DOCTOR_TIMEOUT = Duration.ofSeconds(50);
-
     /// A join tries every endpoint of the token in turn, at most 10 s each.
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
 
@@ -154,7 +151,7 @@ public final class Routes {
     public static final Route<NodeRequest, PingDetail> PING =
             post("/v1/ping", object(NodeRequest.class), object(PingDetail.class), QUICK);
     public static final Route<Empty, Explanation> DOCTOR =
-            get("/v1/doctor", object(Explanation.class), DOCTOR_TIMEOUT);
+            get("/v1/doctor", object(Explanation.class), QUICK);
 
     public static final Route<Empty, List<ContainerDetail>> CONTAINERS =
             get("/v1/containers", array(ContainerDetail.class), QUICK);

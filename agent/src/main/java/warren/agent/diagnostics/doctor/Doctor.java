@@ -2,6 +2,7 @@
 package warren.agent.diagnostics.doctor;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -55,7 +56,12 @@ public record Doctor(
     /// How many members are asked how they see this node.
     private static final int SAMPLED_PEERS = 3;
 
+    /// When the report stops waiting for the entry point. A TLS handshake may take 15 s on a busy
+    /// host, and the clients of all releases wait only 20 s for the report.
+    private static final Duration ENTRY_POINT_DEADLINE = Duration.ofSeconds(17);
+
     public Explanation run() {
+        long deadlineNanos = core.host().nanoTime() + ENTRY_POINT_DEADLINE.toNanos();
         HealthReport healthReport = health.reassess();
         DoctorReport report = new DoctorReport(map().own().name());
         healthReport.local().forEach(report::add);
@@ -66,10 +72,24 @@ public record Doctor(
         // cause.
         if (CheckResult.findingsOf(healthReport.local()).stream()
                 .noneMatch(each -> ProblemCode.impact(each) == ProblemCode.Impact.TUNNEL)) {
+            Supplier<CheckResult> entryPointResult = startEntryPointTest(report, deadlineNanos);
             test(report);
+            if (entryPointResult != null) {
+                report.add(entryPointResult.get());
+            }
         }
         Stream.ofNullable(docker.get()).forEach(report::add);
         return report.finish("this host and its network meet Warren's requirements");
+    }
+
+    /// @return null if this node is not a working entry point
+    private @Nullable Supplier<CheckResult> startEntryPointTest(
+            DoctorReport report, long deadlineNanos) {
+        WebSocketUrl url = map().own().entryPoint();
+        boolean broken =
+                report.has(ProblemCode.JOIN_PORT_IN_USE)
+                        || report.has(ProblemCode.WEBSOCKET_FAILED);
+        return url == null || broken ? null : entryPoint.start(url, deadlineNanos);
     }
 
     private void test(DoctorReport report) {
@@ -79,10 +99,6 @@ public record Doctor(
         List<Member> sampled = client.connected().stream().limit(SAMPLED_PEERS).toList();
         if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
             testJoinPort(report, map());
-            WebSocketUrl url = map().own().entryPoint();
-            if (url != null && !report.has(ProblemCode.WEBSOCKET_FAILED)) {
-                report.add(entryPoint.run(url));
-            }
         }
         for (PathSide side : request(sampled, Ask.SIDE, null, PathSide.class)) {
             long ahead = side.clockMillis() - core.host().instant().toEpochMilli();

@@ -2,8 +2,10 @@
 package warren.agent.diagnostics.doctor;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.host.Host;
@@ -13,7 +15,6 @@ import warren.agent.websocket.EntryDialing;
 import warren.net.WebSocketUrl;
 import warren.websocket.DialException;
 import warren.websocket.DialException.Kind;
-import warren.websocket.JoinStream;
 import warren.websocket.ProxySettings;
 
 /// Tests this node's own entry point by connecting to the URL that it advertises. Thread-safe.
@@ -25,14 +26,27 @@ public record EntryPointCheck(Host host, DiagnosticClient client, ProxySettings 
     private static final Set<Kind> CONCLUSIVE =
             Set.of(Kind.REDIRECT, Kind.NOT_FOUND, Kind.BAD_GATEWAY, Kind.NO_UPGRADE);
 
-    /// Waits as long as a joining node would, so that a slow entry point does not look blocked.
-    CheckResult run(WebSocketUrl url) {
+    /// Starts to connect in the background.
+    ///
+    /// @param deadlineNanos on the clock of [Host#nanoTime]
+    /// @return a supplier that blocks until the connection attempt ends or the deadline passes
+    Supplier<CheckResult> start(WebSocketUrl url, long deadlineNanos) {
         AsyncResult<CheckResult> dialed = client.async(() -> dial(url));
-        AsyncResult.await(host, List.of(dialed), JoinStream.OPEN_TIMEOUT);
-        CheckResult result = dialed.value();
-        return result != null
-                ? result
-                : failed(url, new DialException(Kind.NO_RESPONSE, "timed out"));
+        return () -> {
+            Duration remaining = Duration.ofNanos(deadlineNanos - host.nanoTime());
+            AsyncResult.await(host, List.of(dialed), remaining);
+            CheckResult result = dialed.value();
+            return result != null ? result : unfinished(url);
+        };
+    }
+
+    /// Does not suggest a firewall, because a blocked port normally fails long before the deadline.
+    private static CheckResult unfinished(WebSocketUrl url) {
+        return CheckResult.inconclusive(
+                ABOUT,
+                "this node is still connecting to its own URL "
+                        + url.location()
+                        + "; check this host's load, its DNS servers and any proxy");
     }
 
     private CheckResult dial(WebSocketUrl url) {
