@@ -66,7 +66,7 @@ public final class MemoryHost implements Host {
 
     private @Nullable JoinHandler joinHandler;
     private boolean losesWelcomes;
-    private boolean webSocketDialsHang;
+    private Duration nextDialDelay = Duration.ZERO;
     private boolean relayPortTaken;
     private @Nullable Path relayDirectory;
     private @Nullable Path webSocketDirectory;
@@ -144,19 +144,26 @@ public final class MemoryHost implements Host {
 
     @Override
     public void start(String name, Runnable work) {
-        network.time().at(nanoTime(), () -> runUntilBlocked(work));
+        network.time().at(nanoTime(), () -> runOrPostpone(work));
     }
 
-    /// Ends a simulated thread that would block forever, because all of them share one real thread.
-    private static final class BlockedForever extends Error {
+    /// Simulated threads share one real thread, so a sleeping thread also blocks the thread that
+    /// waits for it. This error instead ends the work, which then starts again after the delay.
+    private static final class Postponed extends Error {
         private static final long serialVersionUID = 1;
+
+        private final Duration delay;
+
+        Postponed(Duration delay) {
+            this.delay = delay;
+        }
     }
 
-    private static void runUntilBlocked(Runnable work) {
+    private void runOrPostpone(Runnable work) {
         try {
             work.run();
-        } catch (BlockedForever _) {
-            // The other simulated threads continue.
+        } catch (Postponed postponed) {
+            network.after(postponed.delay, work);
         }
     }
 
@@ -416,8 +423,10 @@ public final class MemoryHost implements Host {
         if (url.address() == null) {
             throw new IOException("unknown host");
         }
-        if (webSocketDialsHang) {
-            throw new BlockedForever();
+        if (nextDialDelay.isPositive()) {
+            Duration delay = nextDialDelay;
+            nextDialDelay = Duration.ZERO;
+            throw new Postponed(delay);
         }
         return network.dial(this, url.address(), true);
     }
@@ -445,9 +454,10 @@ public final class MemoryHost implements Host {
         listening = action;
     }
 
-    /// Blocks every thread from [#start] that connects to an entry point.
-    public void hangWebSocketDials() {
-        webSocketDialsHang = true;
+    /// Delays the next connection to an entry point. The connection must be the first action of a
+    /// thread from [#start], because that thread's work is repeated.
+    public void delayNextWebSocketDial(Duration delay) {
+        nextDialDelay = delay;
     }
 
     /// Whether another program uses the join port.

@@ -217,22 +217,37 @@ class EntryPointTest {
         assertEquals(state, doctorsEntryPointStep().state());
     }
 
-    /// A TLS handshake may take 15 s, and released clients wait 20 s for the report. A silent peer
-    /// makes the other tests of the report slow too.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void doctorReportsInTimeIfItsConnectionHangs(boolean peerIsSilent) throws IOException {
+    void doctorWaitsForASlowConnectionDuringItsOtherTests(boolean peerResponds) throws IOException {
         configure("websocket = 443");
-        entry.host().hangWebSocketDials();
-        agents.network().connect((_, _) -> !peerIsSilent);
+        agents.network().connect((from, to) -> peerResponds || from.equals(to));
+        entry.host().delayNextWebSocketDial(Duration.ofSeconds(9));
+        long startNanos = entry.host().nanoTime();
+
+        assertEquals(Step.State.GOOD, doctorsEntryPointStep().state());
+        assertEquals(9, secondsSince(startNanos));
+    }
+
+    /// Released clients wait 20 s for the report, including the time to test silent peers.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doctorReportsInTimeIfItsConnectionHangs(boolean peerResponds) throws IOException {
+        configure("websocket = 443");
+        agents.network().connect((from, to) -> peerResponds || from.equals(to));
+        agents.pass(Duration.ofMinutes(1));
+        entry.host().delayNextWebSocketDial(Duration.ofMinutes(1));
         long startNanos = entry.host().nanoTime();
 
         Step step = doctorsEntryPointStep();
 
-        long seconds = Duration.ofNanos(entry.host().nanoTime() - startNanos).toSeconds();
-        assertTrue(seconds >= 15 && seconds < 18, seconds + " s");
+        assertEquals(17, secondsSince(startNanos));
         assertEquals(Step.State.UNKNOWN, step.state());
         assertTrue(step.text().contains("is still connecting"), step.text());
+    }
+
+    private long secondsSince(long startNanos) {
+        return Duration.ofNanos(entry.host().nanoTime() - startNanos).toSeconds();
     }
 
     private Step doctorsEntryPointStep() throws IOException {

@@ -43,7 +43,7 @@ import warren.net.WebSocketUrl;
 import warren.tunnel.relay.RelayOptions;
 
 /// Reports every health check, and adds the tests that are too expensive for `status`. Changes
-/// nothing. Thread-safe; blocks for some seconds.
+/// nothing. Thread-safe; blocks for some seconds, or longer for a slow entry point.
 public record Doctor(
         NodeCore core,
         Names names,
@@ -56,8 +56,8 @@ public record Doctor(
     /// How many members are asked how they see this node.
     private static final int SAMPLED_PEERS = 3;
 
-    /// When the report stops waiting for the entry point. A TLS handshake may take 15 s on a busy
-    /// host, and the clients of all releases wait only 20 s for the report.
+    /// How long after the request `doctor` stops waiting for the entry point. The clients of all
+    /// releases wait only 20 s for the report.
     private static final Duration ENTRY_POINT_DEADLINE = Duration.ofSeconds(17);
 
     public Explanation run() {
@@ -82,7 +82,7 @@ public record Doctor(
         return report.finish("this host and its network meet Warren's requirements");
     }
 
-    /// @return null if this node is not a working entry point
+    /// @return null if this node is not an entry point, or the report already says why it fails
     private @Nullable Supplier<CheckResult> startEntryPointTest(
             DoctorReport report, long deadlineNanos) {
         WebSocketUrl url = map().own().entryPoint();

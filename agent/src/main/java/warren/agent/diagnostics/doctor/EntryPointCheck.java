@@ -26,6 +26,10 @@ public record EntryPointCheck(Host host, DiagnosticClient client, ProxySettings 
     private static final Set<Kind> CONCLUSIVE =
             Set.of(Kind.REDIRECT, Kind.NOT_FOUND, Kind.BAD_GATEWAY, Kind.NO_UPGRADE);
 
+    /// An entry point closes a connection whose handshake takes this long. That can happen to an
+    /// agent's first TLS handshake on a busy host, and the error then looks like a firewall's.
+    private static final Duration SLOW_ATTEMPT = Duration.ofSeconds(10);
+
     /// Starts to connect in the background.
     ///
     /// @param deadlineNanos on the clock of [Host#nanoTime]
@@ -50,24 +54,31 @@ public record EntryPointCheck(Host host, DiagnosticClient client, ProxySettings 
     }
 
     private CheckResult dial(WebSocketUrl url) {
+        long startNanos = host.nanoTime();
         try {
             host.dial(url, proxies).close();
             return CheckResult.passed(ABOUT, "this node can connect to " + url.location());
-        } catch (DialException e) {
-            return failed(url, e);
         } catch (IOException e) {
-            return failed(url, new DialException(Kind.INTERRUPTED, String.valueOf(e.getMessage())));
+            DialException failure =
+                    e instanceof DialException known
+                            ? known
+                            : new DialException(Kind.INTERRUPTED, String.valueOf(e.getMessage()));
+            return failed(url, failure, Duration.ofNanos(host.nanoTime() - startNanos));
         }
     }
 
-    static CheckResult failed(WebSocketUrl url, DialException failure) {
+    static CheckResult failed(WebSocketUrl url, DialException failure, Duration elapsed) {
         String cause =
                 "this node cannot connect to its own URL %s (%s)"
                         .formatted(url.location(), failure.getMessage());
         String remedy = EntryDialing.remedy(List.of(failure));
-        return CONCLUSIVE.contains(failure.kind())
-                ? CheckResult.of(ABOUT, "", ProblemCode.WEBSOCKET_FAILED.of(cause, remedy))
-                : CheckResult.inconclusive(
-                        ABOUT, cause + "; if other nodes cannot either, " + remedy);
+        if (CONCLUSIVE.contains(failure.kind())) {
+            return CheckResult.of(ABOUT, "", ProblemCode.WEBSOCKET_FAILED.of(cause, remedy));
+        }
+        if (elapsed.compareTo(SLOW_ATTEMPT) >= 0) {
+            cause +=
+                    " after " + elapsed.toSeconds() + " s, perhaps because this host is overloaded";
+        }
+        return CheckResult.inconclusive(ABOUT, cause + "; if other nodes cannot either, " + remedy);
     }
 }

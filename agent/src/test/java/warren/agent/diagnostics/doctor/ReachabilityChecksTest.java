@@ -4,6 +4,7 @@ package warren.agent.diagnostics.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,9 +46,21 @@ final class ReachabilityChecksTest {
             Kind kind, Step.State expected, String remedy) {
         CheckResult result =
                 EntryPointCheck.failed(
-                        WebSocketUrl.parse("wss://a.example"), new DialException(kind, "failed"));
+                        WebSocketUrl.parse("wss://a.example"),
+                        new DialException(kind, "failed"),
+                        Duration.ZERO);
         Step step = Steps.of("a", List.of(result)).getFirst();
         assertEquals(expected, step.state());
         assertTrue(step.text().contains(remedy), step.text());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PT4S, false", "PT10S, true"})
+    void aSlowFailureAtTheOwnUrlSuggestsOverload(Duration elapsed, boolean expected) {
+        var failure = new DialException(Kind.TLS, "TLS failed");
+        CheckResult result =
+                EntryPointCheck.failed(WebSocketUrl.parse("wss://a.example"), failure, elapsed);
+        String text = Steps.of("a", List.of(result)).getFirst().text();
+        assertEquals(expected, text.contains("overloaded"), text);
     }
 }
