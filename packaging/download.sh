@@ -1,15 +1,27 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# The pinned JDK for distributions that have no JDK 25. Sourced by setup.sh.
+# The pinned JDK. It is the oldest that a release may bundle, and is downloaded where no suitable JDK is installed.
+# Sourced by setup.sh.
 
 # To update, take the version and the sums from 25/jdk/*/*/Dockerfile in github.com/adoptium/containers.
-jdk_version=25.0.4+7
+jdk_version=25.0.5.1+2
 jdk_mirror=${WARREN_JDK_MIRROR:-https://github.com/adoptium/temurin25-binaries/releases/download}
 declare -A jdk_sha256=(
-    [x64]=e58fcdcd637b25c03ca84cbbcefc70d11efb8f4b4cbd05decc9f661769d77f94
-    [aarch64]=621f7196f0b682fb557da58bec89bd7dfe5419811fe1c0ba75c9cc8432f084c7
+    [x64]=760f91b22c3efc9bd1b64ff950598231be82928cc807e30691a0e7a2995a62c0
+    [aarch64]=c37879e0d08eeb1baa69fcbb7758cd455b7b1c0ceab1e2a136ccb1713c530984
 )
+
+# may_release_java NAME <RELEASE_FILE: succeeds if the `release` file of a JDK or a bundled runtime names the pinned
+# version or a later one. Otherwise it says why not. Tests of the packages set WARREN_ALLOW_OLD_JDK=1.
+may_release_java() {
+    local version oldest=${jdk_version%+*}
+    version=$(sed -n 's/^JAVA_VERSION="\([0-9.]*\)"$/\1/p')
+    [[ ${WARREN_ALLOW_OLD_JDK:-} != 1 ]] || return 0
+    printf '%s\n' "$oldest" "$version" | sort --version-sort --check=quiet && return
+    say "$1 has Java ${version:-of an unknown version}, but a release needs the security fixes of $oldest"
+    return 1
+}
 
 # One of the directories that find_jdk searches. Root's is shared, so that services and other users find it too.
 jdk_cache() {

@@ -30,10 +30,11 @@ package_command() {
     build_packages "$root/target/packages" "$kind" "${formats[@]}" && ls -1sh "$root"/target/packages/*
 }
 
-# A distribution's JDK would tie the packages to this machine's glibc.
+# Selects a Temurin that is at least as new as the pin. A distribution's JDK would tie the packages to this machine's glibc.
 use_portable_jdk() {
     need_64_bit
-    find_jdk jdk && grep -q '^IMPLEMENTOR="Eclipse Adoptium"' "${jdk_home:?}/release" && return
+    find_jdk jdk && grep -q '^IMPLEMENTOR="Eclipse Adoptium"' "${jdk_home:?}/release" &&
+        may_release_java "$jdk_home" <"$jdk_home/release" && return
     download_jdk || return
     WARREN_JAVA_HOME=$(downloaded_jdk)
     export WARREN_JAVA_HOME

@@ -152,7 +152,7 @@ fuzz_lane() {
 
 lower_priority() { renice -n 5 "$BASHPID" >/dev/null; }
 
-portable_packages() { use_portable_jdk && package_command deb rpm tar sbom; }
+portable_packages() { WARREN_ALLOW_OLD_JDK=1 use_portable_jdk && package_command deb rpm tar sbom; }
 
 package_lane() {
     local suite packages=$root/systemtest/packages

@@ -107,6 +107,48 @@ final class JdkDownloadTest {
         shell.succeed(setup + "need_jdk");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "25.0.5.1, Eclipse Adoptium, 0, installed",
+        "25.0.10, Eclipse Adoptium, 0, installed",
+        "25.0.5, Eclipse Adoptium, 0, jdk-25.0.5.1_2",
+        "25, Eclipse Adoptium, 0, jdk-25.0.5.1_2",
+        "25.0.6-ea, Eclipse Adoptium, 0, jdk-25.0.5.1_2",
+        "25.0.10, Debian, 0, jdk-25.0.5.1_2",
+        "25.0.3, Eclipse Adoptium, 1, installed"
+    })
+    void aReleaseBundlesATemurinAtLeastAsNewAsThePin(
+            String version, String vendor, int allowOld, String bundled) throws Exception {
+        String output =
+                shell.succeed(
+                        "WARREN_ALLOW_OLD_JDK="
+                                + allowOld
+                                + "\n"
+                                + selectForRelease(version, vendor));
+        assertTrue(output.endsWith("/" + bundled), output);
+    }
+
+    @Test
+    void aReleaseDoesNotFallBackToAnOldJdk() throws Exception {
+        fault = "missing";
+        shell.assertFails(
+                selectForRelease("25.0.4", "Eclipse Adoptium"),
+                "has Java 25.0.4, but a release needs the security fixes of 25.0.5.1");
+    }
+
+    private String selectForRelease(String installedVersion, String vendor) {
+        return setup
+                + """
+                . "$PACKAGING/../scripts/package.sh"
+                jdk_version=25.0.5.1+2 WARREN_JAVA_HOME=$PWD/installed
+                cp -r fixture installed
+                echo 'JAVA_VERSION="%s"' >installed/release
+                echo 'IMPLEMENTOR="%s"' >>installed/release
+                use_portable_jdk && need_jdk && echo "$JAVA_HOME"
+                """
+                        .formatted(installedVersion, vendor);
+    }
+
     @Test
     void fallsBackToWget() throws Exception {
         assumeTrue(Files.exists(directory.resolve("bin/wget")), "needs wget");

@@ -206,6 +206,23 @@ final class LauncherTest {
         assertTrue(run(launcher, environment, "status").out().contains("-XX:TieredStopAtLevel=1"));
     }
 
+    /// Asks the real JVM, which prints its flags before it finds that Warren's jars are missing.
+    @Test
+    void everyProcessDisablesTheBase64Intrinsics() throws Exception {
+        Map<String, String> environment =
+                Map.of(
+                        "WARREN_JAVA_HOME",
+                        System.getProperty("java.home"),
+                        "WARREN_JAVA_OPTS",
+                        "-XX:+PrintFlagsFinal");
+        String disabled = ".* UseBASE64Intrinsics += false .*command line.*";
+        for (String command : List.of("agent", "wireguard", "relay", "websocket", "status")) {
+            List<String> flags = run(launcher, environment, command).out();
+            assertTrue(flags.stream().anyMatch(line -> line.matches(disabled)), command);
+        }
+        assertTrue(TunnelJvm.FLAGS.contains("-XX:-UseBASE64Intrinsics"), "a daemonised tunnel");
+    }
+
     @Test
     void theTunnelStartsItsOwnModuleWithItsOwnCache() throws Exception {
         Map<String, String> environment = Map.of("WARREN_JAVA_HOME", jdk("j", "25.0.1").toString());

@@ -18,7 +18,7 @@ final class SetupShell {
             root=$PWD HOME=$PWD WARREN_JDK_CACHE=$PWD/cache WARREN_JDK_MIRROR=file://$PWD/none
             cp -r "$PACKAGING" .
             . packaging/setup.sh
-            for tool in cp curl find flock gzip head mkdir mv rm sha256sum tar touch wget; do
+            for tool in cp curl find flock grep gzip head mkdir mv rm sed sha256sum sort tar touch wget; do
               path=$(command -v $tool) && printf '#!/bin/sh\\nexec %q "$@"' "$path" >bin/$tool
             done
             chmod +x bin/*

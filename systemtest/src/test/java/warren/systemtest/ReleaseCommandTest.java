@@ -30,6 +30,8 @@ final class ReleaseCommandTest {
             gpg --quiet --batch --passphrase '' --quick-add-key $ours ed25519 sign
             gpg --quiet --batch --passphrase '' --quick-add-key $stub ed25519 sign
             gpg --quiet --batch --yes --delete-secret-keys "$stub!"
+            runtime=tree/usr/lib/warren/runtime
+            mkdir -p $runtime; echo 'JAVA_VERSION="25.0.99"' >$runtime/release
             for package in 0.9.0-1:amd64 0.9.0-1:arm64 0.10.0-2:amd64 0.10.0-2:arm64; do
               version=${package%:*} architecture=${package#*:}
               mkdir -p tree/DEBIAN $version-$architecture
@@ -38,6 +40,8 @@ final class ReleaseCommandTest {
               dpkg-deb --build tree $version-$architecture
               (cd $version-$architecture; sha256sum warren* >SHA256SUMS)
             done
+            mkdir old-java; echo 'JAVA_VERSION="25.0.5"' >$runtime/release
+            dpkg-deb --build tree old-java; (cd old-java; sha256sum warren* >SHA256SUMS)
             cp -r 0.10.0-2-arm64 damaged; echo >>damaged/warren_0.10.0-2_arm64.deb
             """;
 
@@ -144,6 +148,7 @@ final class ReleaseCommandTest {
                 "--url http://127.0.0.1/none --download, a first release needs no --download",
                 "damaged, do not match its SHA256SUMS",
                 "0.9.0-1-arm64, of different commits",
+                "old-java, a release needs the security fixes",
                 "keys, must hold the packages",
                 "missing, is not a directory"
             })

@@ -11,6 +11,7 @@ public final class TunnelJvm {
     /// - `Xss512k`: a few threads with shallow stacks.
     /// - `ReservedCodeCacheSize`: a small program.
     /// - `UsePerfData` off: no file in `/tmp` that outlives a kill.
+    /// - `UseBASE64Intrinsics` off: avoids CVE-2026-114938 on a JDK older than 25.0.5.1.
     /// - `TrimNativeHeapInterval`, in milliseconds: releases the 20 MB that the compilers used. The
     ///   packet path allocates nothing on the native heap.
     /// - `AOTCompileEagerly`: compiles at startup, with C1, what the training run behind the AOT
@@ -31,6 +32,7 @@ public final class TunnelJvm {
                     "-Xss512k",
                     "-XX:ReservedCodeCacheSize=32m",
                     "-XX:-UsePerfData",
+                    "-XX:-UseBASE64Intrinsics",
                     "-XX:TrimNativeHeapInterval=10000",
                     "-XX:+UnlockExperimentalVMOptions",
                     "-XX:+AOTCompileEagerly",
