@@ -17,3 +17,24 @@ unpack_kernel() {
     [[ $architecture == amd64 ]] || suite+=/$architecture
     "${root:?}/systemtest/debian-root" "$suite" "linux-image-$architecture" busybox-static
 }
+
+# Some virtual machines have a /dev/kvm without hardware support, on which a stock kernel hangs.
+kvm_works() {
+    [[ ${WARREN_GUEST_KVM:-} != off ]] && grep -qwE 'vmx|svm' /proc/cpuinfo &&
+        "$qemu" -accel kvm -cpu host -nodefaults -display none -S -monitor stdio <<<quit >/dev/null 2>&1
+}
+
+# Prints QEMU's options for the processor and its clock.
+processor_options() {
+    local clock='-icount shift=0 -rtc clock=vm'
+    [[ ${WARREN_GUEST_CLOCK:-} != host ]] || clock=''
+    if [[ $architecture == arm64 ]]; then
+        # A Raspberry Pi 4's processor. It follows the host's clock, because it talks to a node on the host.
+        echo -accel tcg -machine virt -cpu cortex-a72 -smp 2
+    elif kvm_works; then
+        echo -accel kvm -cpu host -smp 2
+    else
+        # This model has what the JVM asks for. With ERMS, Linux would copy and clear memory one emulated byte at a time.
+        echo "-accel tcg -cpu Haswell,-erms -smp 1 $clock"
+    fi
+}
