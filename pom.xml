@@ -169,7 +169,7 @@
     <dependency>
       <!-- ./dev uses it to list tests, and to run them without Maven. -->
       <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-console</artifactId>
+      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -296,7 +296,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For what ./dev runs without Maven: fuzz targets, and tests in a guest. -->
+            <!-- ./dev runs the tests without Maven. -->
             <id>class-path-of-tests</id>
             <phase>process-test-classes</phase>
             <goals>
@@ -349,6 +349,13 @@
   <!-- Each profile selects tests; without one, Maven runs the quick tier. See docs/testing.md. -->
   <profiles>
     <profile>
+      <!-- The quick tier, which is also Maven's default. -->
+      <id>quick</id>
+      <properties>
+        <test.excludedGroups>long,soak,root,kernel</test.excludedGroups>
+      </properties>
+    </profile>
+    <profile>
       <!-- The tests of `./dev test`, apart from the guest. Needs root. -->
       <id>ci</id>
       <properties>
@@ -375,9 +382,9 @@
       <!-- The soak tests, and the simulations and clusters at full size. -->
       <id>large</id>
       <properties>
-        <test.excludedGroups/>
+        <test.excludedGroups>kernel</test.excludedGroups>
         <groups>soak,scalable</groups>
-        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50 -Dwarren.runners=10000 -Dwarren.dead=999</test.profileArgs>
+        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50 -Dwarren.runners=10000 -Dwarren.dead=999 -Dwarren.restarts=100 -Dwarren.updates=20 -Dwarren.bulkSeconds=300</test.profileArgs>
       </properties>
     </profile>
     <profile>
@@ -428,10 +435,8 @@
       <!-- The Docker tests, with the oldest supported version. -->
       <id>oldest-docker</id>
       <properties>
-        <test.excludedGroups>long</test.excludedGroups>
+        <test.excludedGroups/>
         <groups>docker</groups>
-        <!-- Keeps Surefire out of the other modules, which ./dev may be testing at the same time. -->
-        <test>warren/systemtest/**/*Test</test>
         <test.profileArgs>-Dwarren.docker=20.10</test.profileArgs>
       </properties>
     </profile>

@@ -17,7 +17,7 @@ ready() {
 ready_for_tests() {
     ready
     ((EUID == 0)) || return 0
-    need_commands busybox dig ethtool ip nsenter unshare mount strace tcpdump ping iperf3 wg nft ps iptables podman curl zsh man
+    need_commands busybox dig ethtool ip nsenter unshare mount strace tcpdump ping iperf3 wg nft ps iptables curl zsh man
     [[ $(package_manager) != apt-get ]] || need_commands gpg gpgv apt-ftparchive createrepo_c rpmsign
     has fish || want_package fish
     has wireguard-go || want_package wireguard-go
@@ -41,6 +41,11 @@ build() {
     ready
     begin_build
     maven package "$@" && end_build
+}
+
+# source_files FIND_EXPRESSION...: applies the expression to every file of the checkout that no tool has generated.
+source_files() {
+    find "$root" -mindepth 1 \( -name target -o -name .git -o -name node_modules \) -prune -o -type f "$@"
 }
 
 # pom_property MODULE NAME: prints the value that the module's own pom.xml sets, if any.

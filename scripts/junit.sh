@@ -1,74 +1,77 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Lists and runs compiled tests without Maven. Sourced by ./dev.
+# Turns the Maven profiles' selections of tests into jobs, which run without Maven. Sourced by ./dev.
 
 root=${root:?}
 
-junit_console=(-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Djazzer.hooks=false
-    org.junit.platform.console.ConsoleLauncher execute --disable-banner --disable-ansi-colors)
+test_runner=(-ea -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Djazzer.hooks=false warren.lab.runner.TestRunner)
 
-# dry_run CLASS_PATH REPORTS JUNIT_OPTION...: reports the selected tests without running them.
-dry_run() {
-    "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$1" "${junit_console[@]}" "${@:3}" \
-        --config junit.platform.execution.dryRun.enabled=true --details none --reports-dir "$2"
+# compile_tests [MODULE]: builds, beside the jobs that were already added, and lists the tests in $results/tests.tsv.
+compile_tests() {
+    rm -rf "$(directory_of build)" # a resumed run builds again
+    job build build_and_list "$@"
+    run_jobs
+    [[ $(<"$(directory_of build)/status") == 0 ]]
 }
 
-# list_tests OUTCOME REASON TAG_EXPRESSION MODULE...: records each matching test, found by a dry run, with this outcome.
-list_tests() {
-    local outcome=$1 reason=$2 tags=$3 module path='' scan=() reports
-    shift 3
-    for module; do
-        [[ -d $root/$module/target/test-classes ]] || continue
-        path+=$(class_path "$module"):
-        scan+=("--scan-class-path=$root/$module/target/test-classes")
-    done
-    reports=$(mktemp -d "${results:?}/list.XXXX")
-    dry_run "${path%:}" "$reports" "${scan[@]}" --include-tag "$tags" || return
-    [[ -s $reports/TEST-junit-jupiter.xml ]] || return
-    awk -v listed_as="$outcome" -v listed_reason="$reason" -f "$root/scripts/read-report.awk" \
-        "$reports/TEST-junit-jupiter.xml" | append_results
+build_and_list() {
+    local directory path=$root/lab/target/classes
+    build -DskipTests ${1:+-pl "lab,$1" -am} || return
+    if [[ ${1:-} ]]; then set -- "$root/$1/target/test-classes"; else set -- "$root"/*/target/test-classes; fi
+    for directory; do path+=:$(class_path "$(basename "${directory%/target/*}")"); done
+    "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$path" "${test_runner[@]}" list "$@" >"${results:?}/tests.tsv"
 }
 
-# test_classes MODULE REGEX: prints the full names of the module's test classes whose source matches.
-test_classes() {
-    [[ -d $root/$1/src/test/java ]] || return 0
-    (cd "$root/$1/src/test/java" && grep -rlE --include='*Test.java' -- "$2" warren | sed 's/[.]java$//; s,/,.,g' | sort)
+# profile_value PROFILE ELEMENT [SETTING...]: prints the last -DELEMENT among the settings, or else the profile's value.
+profile_value() {
+    {
+        sed -n "/<id>$1</,/<.profile>/s,.*<$2>\(.*\)<.*,\1,p" "$root/pom.xml"
+        printf '%s\n' "${@:3}" | sed -n "s/^-D$2=//p"
+    } | tail -n 1
 }
 
-# test_methods MODULE CLASS: prints the names of its tests that run outside a guest.
-test_methods() {
-    local reports
-    reports=$(mktemp -d "$results/list.XXXX")
-    dry_run "$(class_path "$1")" "$reports" --select-class "$2" --exclude-tag 'kernel | soak' >&2 ||
-        record failed '' "$2" "could not list its tests"
-    awk -f "$root/scripts/read-report.awk" "$reports/TEST-junit-jupiter.xml" | cut -f 3 | sed 's/[([].*//; s/.*#//' | sort -u
-}
-
-# run_junit VARIANT MODULE [-DNAME=VALUE...] JUNIT_OPTION...
-run_junit() {
-    local variant=$1 module=$2 reports flags
+# plan_tests VARIANT PROFILE [SETTING...]: adds the jobs for the tests of a profile. A setting is -DPROPERTY=VALUE, as for
+# Maven, or VARIABLE=VALUE for the environment. Tests that this machine cannot run are recorded as omitted.
+plan_tests() {
+    local variant=$1 profile=$2 tests sizes name test tags directory
+    local -A planned=()
     shift 2
-    reports=$(mktemp -d "$results/run.XXXX")
-    read -ra flags < <(pom_property "$module" test.jvmArgs)
-    while [[ $1 == -D* ]]; do
-        flags+=("$1")
-        shift
+    tests=$(profile_value "$profile" test "$@")
+    read -ra sizes < <(profile_value "$profile" test.profileArgs "$@")
+    awk -v tests="${tests:-*Test}" -v groups="$(profile_value "$profile" groups "$@")" \
+        -v excluded="$(profile_value "$profile" test.excludedGroups "$@")" -f "$root/scripts/select-tests.awk" \
+        "$root/scripts/durations.tsv" "$results/tests.tsv" >"$results/selected.tsv"
+    [[ -s $results/selected.tsv ]] || record failed "profile $profile $*" "no test matches; long tests need --all"
+    while IFS=$'\t' read -r name test; do
+        tags=${test#*$'\t'*$'\t'}
+        if [[ ${missing_privilege:-} && ,${tags%%$'\t'*}, =~ ,(root|kernel), ]]; then
+            record omitted "${test%%$'\t'*}" "$missing_privilege"
+        else
+            planned[$name${variant:+ [$variant]}]+=$test$'\n'
+        fi
+    done <"$results/selected.tsv"
+    for name in "${!planned[@]}"; do
+        directory=$(directory_of "$name")
+        mkdir -p "$directory" && printf %s "${planned[$name]}" >"$directory/tests.tsv"
+        job "$name" run_tests "${name%%[. ]*}" "${sizes[@]}" "$@"
     done
-    if [[ $module == systemtest ]]; then
-        local -x WARREN_JAVA_OPTS
-        WARREN_JAVA_OPTS=$(node_jvm_flags)
-    fi
-    (cd "$root/$module" && exec "$JAVA_HOME/bin/java" -ea "${flags[@]}" -cp "$(class_path "$module")" \
-        -Dwarren.seed="${WARREN_SEED:?}" -Dwarren.dist="$root/cli/target/dist" "${junit_console[@]}" \
-        --fail-if-no-tests --details testfeed --exclude-tag kernel "$@" --reports-dir "$reports")
-    record_console_run $? "$variant" "$reports"
 }
 
-# record_console_run STATUS VARIANT DIRECTORY: fails if there is no report, or if no test in it explains a failed run.
-record_console_run() {
-    local report=$3/TEST-junit-jupiter.xml
-    [[ -s $report ]] || return
-    record_reports "$2" "$report"
-    (($1 == 0)) || awk -f "$root/scripts/read-report.awk" "$report" | grep -q ^failed
+# run_tests MODULE [SETTING...]: runs the tests of the current job. WARREN_TEST_NFT names the Debian suite of their nft.
+run_tests() {
+    local module=$1 setting flags
+    read -ra flags < <(pom_property "$module" test.jvmArgs)
+    flags+=(-cp "$(class_path "$module"):$root/lab/target/classes" -Dwarren.seed="${WARREN_SEED:?}" -Dwarren.dist="$root/cli/target/dist")
+    for setting in "${@:2}"; do
+        if [[ $setting == -D* ]]; then flags+=("$setting"); else export "${setting?}"; fi
+    done
+    if cut -f 3 "${job_directory:?}/tests.tsv" | grep -qw kernel; then
+        run_in_guest "${flags[@]}" "${test_runner[@]}" || return
+    else
+        [[ ! ${WARREN_TEST_NFT:-} ]] || PATH=$(nft_directory "$WARREN_TEST_NFT"):$PATH || return
+        [[ $module != systemtest ]] || { WARREN_JAVA_OPTS=$(node_jvm_flags) && export WARREN_JAVA_OPTS; }
+        (cd "$root/$module" && exec "$JAVA_HOME/bin/java" "${flags[@]}" "${test_runner[@]}" run "$job_directory") || return
+    fi
+    grep -qx complete "$job_directory/results.tsv" || die "the JVM exited before all tests had run"
 }

@@ -7,7 +7,7 @@
 root=${root:?}
 
 shell_scripts() {
-    find . \( -name target -o -name .git -o -name node_modules \) -prune -o -type f \( -name '*.sh' -o ! -name '*.*' \) \
+    source_files \( -name '*.sh' -o ! -name '*.*' \) \
         -exec awk 'FNR == 1 && (FILENAME ~ /\.sh$/ || /^#!.*[\/ ](ba)?sh( |$)/) { print FILENAME }' {} +
 }
 
@@ -23,6 +23,14 @@ can_lint_workflows() { [[ $(userland_architecture) == amd64 ]]; }
 lint_workflows() {
     local actionlint
     actionlint=$("$root/systemtest/conda-program" actionlint) && "$actionlint" "$root"/.github/workflows/*.yml
+}
+
+plan_linters() {
+    if (need_commands shellcheck); then job shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
+    if (need_commands clang-tidy); then job clang-tidy lint_c; else record_unavailable clang-tidy "not installed"; fi
+    if (need_node_modules); then job "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
+    can_lint_workflows || return 0
+    if "$root/systemtest/conda-program" actionlint >/dev/null; then job actionlint lint_workflows; else record_unavailable actionlint "not installed"; fi
 }
 
 lint_command() {

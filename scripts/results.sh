@@ -1,108 +1,72 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Collects test results in the format that count-results.awk describes. Sourced by ./dev.
+# Gives a test run its seed, and sums up its results. Sourced by ./dev.
+#
+# Each job has a directory in $results, with its output in `log` and these tab-separated lines in `results.tsv`:
+#   passed|failed|skipped   NAME   REASON
+#   omitted                 NAME   REASON                  a skipped test that the summary counts but does not name
+#   class|job               NAME   SECONDS   CPU_SECONDS
 
 root=${root:?}
 
 results=$root/target/test-results
-# A file for each enclosing step, with the results recorded during that step.
-step_results=()
 
 in_ci() { [[ ${CI:-false} != false ]]; }
 
-# Prints the seed for CI: each commit tries another one, and a rerun of a commit repeats it. Without Git it is 1.
+# Each commit has its own seed, in a checkout and in a source archive. A tree of unknown origin has the seed 1.
 commit_seed() {
     local commit
-    commit=$(git -C "$root" rev-parse HEAD 2>/dev/null) || commit=0
-    echo $((16#${commit:0:7} + 1))
+    commit=$("$root/packaging/describe-commit")
+    if [[ $commit == unknown* ]]; then echo 1; else echo $((16#${commit:0:7} + 1)); fi
 }
 
-# progress TEXT: prints it with the time since the run began.
-progress() { say "$(printf '[%d:%02d]' $(((SECONDS - run_began) / 60)) $(((SECONDS - run_began) % 60))) $1"; }
+new_seed() { echo $((RANDOM * 32768 + RANDOM + 1)); }
 
-# counted COMMAND...: runs a command that records results, then prints the summary. The summary decides the exit status.
+progress() { say "$(printf '[%d:%02d]' $((SECONDS / 60)) $((SECONDS % 60))) $1"; }
+
+# record FIELD...: adds a line to the results of the current job.
+record() (IFS=$'\t' && echo "$*" >>"${job_directory:?}/results.tsv")
+
+# record_unavailable NAME REASON: for a check that cannot run on this machine. That is a failure in CI.
+record_unavailable() {
+    if in_ci; then record failed "$@"; else record skipped "$@"; fi
+}
+
+# counted COMMAND...: runs a command that adds jobs, then the jobs, and prints the summary, which decides the exit status.
 counted() {
-    local run_began=$SECONDS
-    ! in_ci || : "${WARREN_SEED:=$(commit_seed)}"
-    : "${WARREN_SEED:=$((RANDOM * 32768 + RANDOM + 1))}"
+    local job_directory=$results/plan
+    : "${WARREN_SEED:=$(commit_seed)}"
     # libFuzzer takes 0 as a request for a random seed.
     [[ $WARREN_SEED =~ ^[1-9][0-9]{0,9}$ ]] || die "WARREN_SEED must be a positive number of at most 10 digits"
-    rm -rf "$results"
-    mkdir -p "$results"
-    touch "$results/results.tsv" "$results/times.tsv"
-    say "WARREN_SEED=$WARREN_SEED"
-    fail_unless_recorded "test run" "$@"
-    print_slowest_classes >&2
-    say "took $((SECONDS - run_began)) s with WARREN_SEED=$WARREN_SEED"
-    awk -f "$root/scripts/count-results.awk" "$results/results.tsv"
-}
-
-print_slowest_classes() {
-    [[ -s $results/times.tsv ]] || return 0
-    echo "The slowest test classes:"
-    sort -rn "$results/times.tsv" | awk -F '\t' 'NR <= 10 { printf "%6d s  %s\n", $1, $2 }'
-}
-
-# Concurrent jobs share the file, so each appends under a lock.
-append_results() { { flock 1 && tee -a "${step_results[@]}"; } >>"$results/results.tsv"; }
-
-# record OUTCOME VARIANT NAME [REASON]
-record() { printf '%s\t%s\t%s\t%s\n' "$1" "$2" "$3" "${4:-}" | append_results; }
-
-# record_reports VARIANT FILE...: records the test cases of JUnit XML reports.
-record_reports() {
-    local variant=$1 report
-    shift
-    for report; do
-        [[ ! -e $report ]] ||
-            awk -v variant="$variant" -v times="$results/times.tsv" -f "$root/scripts/read-report.awk" "$report" | append_results
-    done
-}
-
-# record_unavailable NAME REASON: a check that cannot run here. That is a failure in CI.
-record_unavailable() {
-    if in_ci; then record failed '' "$@"; else record skipped '' "$@"; fi
-}
-
-# fail_unless_recorded NAME COMMAND...: for a command that records its own failures, but may be killed or exit first.
-fail_unless_recorded() {
-    local status=0
-    ("${@:2}") || status=$?
-    if ((status > 128)); then
-        record failed '' "$1" killed
-    elif ((status != 0)) && ! grep -q ^failed "$results/results.tsv"; then
-        record failed '' "$1" "ended early"
+    [[ -e $results/resumable ]] || rm -rf "$results"
+    rm -rf "$job_directory"
+    { mkdir -p "$job_directory" && : >"$job_directory/results.tsv"; } || exit 1
+    say "WARREN_SEED=$WARREN_SEED; the output of each job is in $results"
+    if "$@"; then
+        run_jobs
+        rm -f "$results/resumable"
+    else
+        record failed "test run" "ended early"
     fi
+    awk -F '\t' '$1 == "class" { print $3 "\t" $4 "\t" $2 }' "$results"/*/results.tsv | LC_ALL=C sort -rn >"$results/classes.tsv"
+    awk -F '\t' '$1 == "job" && $2 !~ /\[/ { print $3 "\t" $2 }' "$results"/*/results.tsv >"$results/durations.tsv"
+    awk 'NR == 1 { print "The slowest test classes:" } NR <= 10 { printf "%6d s, %4d s of CPU  %s\n", $1, $2, $3 }' "$results/classes.tsv" >&2
+    progress "finished with WARREN_SEED=$WARREN_SEED and a peak load average of $((${peak_load:=0} / 100)).$((peak_load / 10 % 10))"
+    count_results "$results"/*/results.tsv
 }
 
-# step NAME COMMAND...: records a failure if the command fails. If the command succeeds but has recorded failed tests,
-# the progress line shows their number.
-step() {
-    local began=$SECONDS status=0 recorded failures outcome
-    recorded=$(mktemp "$results/step.XXXXXX")
-    progress "started: $1"
-    (step_results+=("$recorded") && "${@:2}") || status=$?
-    outcome="exit status $status"
-    if ((status == 0)) && failures=$(grep -c ^failed "$recorded"); then outcome="$failures failed"; fi
-    rm -f "$recorded"
-    progress "finished: $1, in $((SECONDS - began)) s with $outcome"
-    ((status != 0)) || return 0
-    record failed '' "$1" "exit status $status"
-    return 1
+# count_results FILE...: names the skipped and failed tests, and prints the totals. Succeeds only if something passed and
+# nothing failed.
+count_results() {
+    awk -F '\t' '
+        { total[$1]++; output = FILENAME; sub(/results.tsv$/, "log", output) }
+        $1 == "omitted" { omitted[$3]++ }
+        $1 == "skipped" { print "SKIPPED " $2 ": " $3 }
+        $1 == "failed" { failures = failures "FAILED " $2 ": " $3 (output ~ /\/plan\/log$/ ? "" : " (see " output ")") "\n" }
+        END {
+            for (reason in omitted) print "SKIPPED " omitted[reason] " tests: " reason
+            printf "%s%d passed, %d failed, %d skipped\n", failures, total["passed"], total["failed"], total["skipped"] + total["omitted"]
+            exit !(total["passed"] > 0 && total["failed"] == 0)
+        }' "$@"
 }
-
-# concurrently LIMIT [COMMAND...] <LINES: appends each line's words to the command and runs it in a job of its own, at
-# most LIMIT at a time. Waits for all of them.
-concurrently() (
-    trap 'trap - TERM; kill 0' INT # background jobs ignore Ctrl-C
-    while read -ra words; do
-        while (($(jobs -rp | wc -l) >= $1)); do sleep 0.2; done
-        # Each job checks its own status, which the shell forgets once the process ID is reused.
-        fail_unless_recorded "background job" "${@:2}" "${words[@]}" </dev/null &
-    done
-    wait
-)
-
-# check NAME COMMAND...: counts a command as one test.
-check() { step "$@" && record passed '' "$1"; }

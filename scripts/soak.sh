@@ -1,86 +1,108 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# The checks that take too long for `./dev test --all`. Sourced by ./dev.
+# Other kernels, versions and packages, and new seeds: the checks that `./dev test --all` leaves out. Sourced by ./dev.
 
 root=${root:?}
 
-soaks=(seeds alone large kernels docker upgrades arm64)
+soaks=(packages upgrades arm64 kernels nft docker large seeds fuzz alone)
 
-# soak_command [SOAK [REGEX]]: the expression selects classes for `seeds` and `alone`, and suites for `kernels`.
+# soak_command [PART [REGEX]]: an interrupted run resumes if its arguments, its files and any given seed are the same.
 soak_command() {
-    local soak selected=("${1:-${soaks[@]}}")
-    for soak in "${selected[@]}"; do
-        [[ " ${soaks[*]} " == *" $soak "* ]] || die "unknown soak $soak; choose from: ${soaks[*]}"
-    done
+    local results=$root/target/soak-results/${1:-whole} inputs earlier_inputs='' earlier_seed=''
+    [[ $# == 0 || " ${soaks[*]} " == *" $1 "* ]] || die "unknown soak $1; choose from: ${soaks[*]}"
+    inputs=$({ echo "$*" && source_files -print0 | LC_ALL=C sort -z | xargs -0 sha256sum; } | sha256sum | cut -d ' ' -f 1)
+    [[ ! -e $results/resumable ]] || read -r earlier_inputs earlier_seed <"$results/resumable"
+    if [[ $inputs == "$earlier_inputs" && ${WARREN_SEED:=$earlier_seed} == "$earlier_seed" ]]; then
+        say "resuming an interrupted run; to start again instead, delete $results"
+    else
+        rm -rf "$results" && mkdir -p "$results"
+        echo "$inputs ${WARREN_SEED:=$(new_seed)}" >"$results/resumable"
+    fi
+    counted run_soaks "$@"
+}
+
+run_soaks() {
+    local soak
     ready_for_tests
-    step build build -DskipTests || return
-    for soak in "${selected[@]}"; do step "soak $soak" "soak_$soak" "${2:-}"; done
+    compile_tests || return
+    for soak in "${1:-${soaks[@]}}"; do
+        "soak_$soak" "${2:-}"
+        run_jobs || true # the summary counts the failures
+    done
+}
+
+# classes_with SOURCE_REGEX NAME_REGEX: prints the full names of the test classes that match both.
+classes_with() {
+    grep -rlE --include='*Test.java' -- "$1" "$root"/*/src/test/java | sed 's,.*/src/test/java/,,; s/[.]java$//; s,/,.,g' | grep -E -- "$2"
 }
 
 # soak_seeds REGEX: every class that reads the seed, with 50 consecutive seeds.
 soak_seeds() {
-    local module classes
-    for module in $(all_modules); do
-        mapfile -t classes < <(test_classes "$module" '"warren[.]seed"|extends TwoPermanentNodes' | grep -E -- "$1")
-        ((${#classes[@]} > 0)) || continue
-        seq "${WARREN_SEED:?}" $((WARREN_SEED + 49)) | concurrently "$(nproc)" run_with_seed "$module" "${classes[*]}"
+    local seed classes
+    classes=$(classes_with '"warren[.]seed"|extends TwoPermanentNodes' "$1" | paste -sd ,)
+    for ((seed = WARREN_SEED; seed < WARREN_SEED + 50; seed++)); do
+        plan_tests "seed $seed" ci -Dtest="${classes:-none}" -Dtest.excludedGroups=kernel,soak -Dwarren.seed="$seed"
     done
 }
 
-# run_with_seed MODULE 'CLASS...' SEED
-run_with_seed() {
-    local classes
-    read -ra classes <<<"$2"
-    # ExploreTest gives its scenarios consecutive seeds, so a second scenario would repeat the first of the next run.
-    WARREN_SEED=$3 step "$1 with seed $3" run_junit "seed $3" "$1" -Dwarren.scenarios=1 \
-        --exclude-tag soak "${classes[@]/#/--select-class=}"
-}
-
-# soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture. Most wait for processes.
+# soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture.
 soak_alone() {
-    local module
-    for module in $(all_modules); do
-        test_classes "$module" '@BeforeAll|PER_CLASS' | grep -E -- "$1" | sed "s/^/$module /"
-    done | concurrently $((2 * $(nproc))) run_each_alone
+    local class method
+    while read -r class method; do
+        plan_tests "${class##*.}#$method alone" ci -Dtest="$class#$method" -Dtest.excludedGroups=
+    done < <(awk -F '\t' '$3 !~ /kernel|soak/ { print $1, $2 }' "$results/tests.tsv" |
+        grep -Ff <(classes_with '@BeforeAll|PER_CLASS' "$1" | sed 's/$/ /'))
 }
 
-# run_each_alone MODULE CLASS: the tests of a class take turns, because several copies of a large fixture overload the
-# machine. For example, each copy of ReplicatedServicesTest has three Docker hosts under constant requests.
-run_each_alone() {
-    local method
-    for method in $(test_methods "$1" "$2"); do
-        # Every later step of ReplicatedServicesTest repeats its rolling updates. Four cover both kinds of update on both hosts.
-        step "$2#$method" run_junit alone "$1" -Dwarren.updates=4 --select-class "$2" --include-methodname ".*#$method"
+soak_large() { plan_tests large large; }
+
+soak_nft() { plan_nft; }
+
+soak_docker() { plan_tests "Docker 20.10" oldest-docker; }
+
+soak_fuzz() { plan_fuzzing "${WARREN_FUZZ_SECONDS:-30}" "$1"; }
+
+# soak_kernels REGEX
+soak_kernels() {
+    local suite
+    for suite in "${debian_suites[@]:?}"; do
+        [[ ! $suite =~ $1 ]] || plan_tests "$suite" all -Dgroups=kernel -Dtest.excludedGroups= WARREN_GUEST_SUITE="$suite"
+    done
+    run_jobs
+    # These guests follow the host's clock, so their join times out unless each has a core.
+    [[ $1 ]] || job "two guests with virtio-net" "$root/systemtest/two-guests" bookworm trixie
+}
+
+# A resumed run builds the packages again, because another command may have replaced them.
+need_packages() {
+    [[ ${packages_built:-} ]] || rm -rf "$(directory_of "building the packages")"
+    job "building the packages" portable_packages
+    run_jobs && packages_built=yes
+}
+
+portable_packages() { WARREN_ALLOW_OLD_JDK=1 use_portable_jdk && package_command deb rpm tar sbom; }
+
+soak_packages() {
+    local check words
+    need_packages || return
+    for check in fresh-machine packages\ {lintian,sbom,'rpm trixie','tar trixie'} "${debian_suites[@]/#/packages deb }" \
+        'repositories dnf trixie' "${debian_suites[@]/#/repositories apt }"; do
+        read -ra words <<<"$check"
+        job "$check" "$root/systemtest/${words[0]}" "${words[@]:1}"
+    done
+    plan_tests '' all -Dtest=PackagedQuickStart -Dwarren.deb="$(echo "$root"/target/packages/*.deb)"
+}
+
+soak_upgrades() {
+    local scenario
+    need_packages || return
+    for scenario in fresh copied packaged devices websocket discovery repository; do
+        job "package life cycle [$scenario]" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$scenario"
     done
 }
 
-# The simulations and crowds at full size.
-soak_large() { run_profile '' large; }
-
-# soak_kernels REGEX: all guest tests on every kernel. A guest uses one core.
-soak_kernels() {
-    printf '%s\n' "${debian_suites[@]:?}" | grep -E -- "$1" | concurrently "$(nproc)" run_kernel
-}
-
-# run_kernel SUITE
-run_kernel() { step "$1 guest" kernel_tests "$1"; }
-
-# All Docker tests with the oldest supported Docker.
-soak_docker() { run_profile "Docker 20.10" oldest-docker -Dtest.excludedGroups=; }
-
-# Installs, upgrades and removes the package under systemd, in a guest.
-soak_upgrades() {
-    package_command deb || return
-    printf '%s\n' fresh copied packaged devices websocket discovery repository | concurrently "$(nproc)" run_lifecycle
-}
-
-# run_lifecycle SCENARIO
-run_lifecycle() { check "package life cycle, $1" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$1"; }
-
-# Builds the arm64 package in an emulated machine, installs it there, and joins an x86-64 node.
 soak_arm64() {
-    build_if_stale
-    check "building the arm64 package" "$root/systemtest/arm64" build &&
-        check "arm64 and x86-64 in one cluster" "$root/systemtest/arm64" join
+    job "building the arm64 package" "$root/systemtest/arm64" build
+    run_jobs && job "arm64 and x86-64 in one cluster" "$root/systemtest/arm64" join
 }

@@ -41,7 +41,9 @@ public final class Machine implements AutoCloseable {
             mkdir -m 0700 /run/warren /run/wireguard /etc/warren /var/lib/warren
             ip link set lo up
             echo ready
-            exec cat >/dev/null
+            read -r _ || true
+            # The shell reaps what it kills. Processes that the kernel reaps add to no test's CPU time.
+            while kill -KILL -1 2>/dev/null; do sleep 0.02; done
             """;
 
     private final String name;

@@ -276,6 +276,7 @@ final class ArchitectureTest {
                 .check(
                         WARREN.that(
                                 not(resideInAPackage("warren.cli.."))
+                                        .and(not(resideInAPackage("warren.lab.runner")))
                                         .and(not(simpleNameEndingWith("Process")))
                                         .and(not(simpleNameEndingWith("Main")))
                                         .and(not(simpleNameEndingWith("Training")))));

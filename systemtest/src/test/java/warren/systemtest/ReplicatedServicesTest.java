@@ -30,8 +30,11 @@ import warren.lab.StandInImages;
 @Tag("long")
 @Tag("docker")
 @Scenario
+@Tag("scalable")
 final class ReplicatedServicesTest {
-    private static final int UPDATES = Integer.getInteger("warren.updates", 20);
+    /// Four cover both kinds of update on both hosts.
+    private static final int UPDATES = Integer.getInteger("warren.updates", 4);
+
     private static final String SHOP = "shop.test";
     private static final String DOCKER = "docker -H unix://" + DiscoveryChecks.SOCKET;
 

@@ -4,255 +4,103 @@ package warren.systemtest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.lab.Command;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// The summary and exit status of `./dev test`, from the real scripts in an empty checkout.
+/// The seed, the summary and the exit status of `./dev test`.
 final class ResultCountingTest {
-    private static final String HARNESS =
+    /// Plans one test with the tag `$tag`. The script `$program` stands in for the JVM and QEMU.
+    private static final String ONE_TEST =
             """
-            set -u
-            root=$1 CI=$2 script=$3
-            unset WARREN_SEED
-            cd "$root"
-            say() { :; }
-            . scripts/results.sh
-            . scripts/junit.sh
-            . scripts/platforms.sh
-            counted eval "$script"
+            mkdir -p bin systemtest
+            printf '#!/bin/bash\\n%s\\n' "$program" | tee bin/java >systemtest/guest
+            chmod +x bin/java systemtest/guest
+            JAVA_HOME=$root
+            nft_directory() { :; }
+            printf 'warren.systemtest.ATest\\ta\\t%s\\tid\\n' "$tag" >list
+            plan() { job other true; compile_tests; plan_tests '' ci; }
+            counted plan
             """;
-    private static final String PASS = "record passed '' A#ok; ";
 
-    @TempDir Path root;
-    private boolean ci = true;
+    private final DevScripts dev;
 
-    @BeforeEach
-    void copyScripts() {
-        Command.run("cp", "-R", "../scripts", root.toString()).orFail();
+    ResultCountingTest(@TempDir Path root) {
+        dev = new DevScripts(root);
     }
 
-    @Test
-    void reportsAreCountedByTestCaseAndTestOutputIsIgnored() throws IOException {
-        Files.writeString(
-                root.resolve("report.xml"),
-                """
-                <testsuite name="A" tests="99">
-                <testcase name="ok" classname="A"/><testcase classname="A" name="noisy">
-                <system-out><![CDATA[<error/> <testcase name="x"/>]]></system-out></testcase>
-                <testcase name="assumes" classname="A"><skipped message="no AVX"/></testcase>
-                <testcase name="fails" classname="A"><failure message="&lt;1&gt;"/></testcase>
-                <testcase name="throws" classname="A"><error><![CDATA[trace]]></error></testcase>
-                <testcase name="retried" classname="A"><flakyFailure/></testcase>
-                </testsuite>
-                """);
-        assertSummary(
-                "record_reports '' report.xml",
-                1,
-                "SKIPPED A#assumes: no AVX",
-                "FAILED A#fails: <1>",
-                "FAILED A#throws",
-                "FAILED A#retried",
-                "2 passed, 3 failed, 1 skipped");
-    }
-
-    @Test
-    void anEmptyOrTruncatedReportFails() {
-        assertSummary(
-                PASS + ": >empty; echo '<testsuite name=\"A\">' >cut; record_reports '' empty cut",
-                1,
-                "FAILED empty: incomplete report",
-                "FAILED cut: incomplete report",
-                "1 passed, 2 failed, 0 skipped");
-    }
-
-    @Test
-    void anExcludedTestIsSkippedOnce() {
-        assertSummary(
-                PASS
-                        + "for as in excluded expected excluded; do record $as '' 'A#slow()' long; done",
-                0,
-                "SKIPPED A#slow: long",
-                "1 passed, 0 failed, 1 skipped");
-    }
-
-    @Test
-    void aMissingResultFailsEvenIfAVariantPassed() {
-        assertSummary(
-                "record expected '' 'A#lost()'; record passed trixie A#lost",
-                1,
-                "FAILED A#lost: no result",
-                "1 passed, 1 failed, 0 skipped");
-    }
-
-    @Test
-    void invocationsBelongToTheirMethod() {
-        assertSummary(
-                "record expected '' 'A#p(int)'; for i in 1 2; do record passed '' \"A#p[$i]\"; done",
-                0,
-                "2 passed, 0 failed, 0 skipped");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "job bad exit 3 | FAILED bad: exit status 3",
+                "job bad eval 'kill -9 $BASHPID' | FAILED bad: exit status 137",
+                "job bad kill -9 0 | FAILED bad: exit status unknown",
+                "job bad record failed A#b wrong | FAILED A#b: wrong",
+                "job bad record_unavailable lint missing | FAILED lint: missing",
+                "run_jobs; false | FAILED test run: ended early"
+            })
+    void anotherJobsSuccessHidesNoFailure(String plan, String failure) {
+        assertEquals(
+                failure + "\n1 passed, 1 failed, 0 skipped\nexit 1",
+                dev.summary("plan() { job good true; " + plan + "; }; counted plan"));
     }
 
     @Test
     void aRunWithoutTestsFails() {
-        assertSummary("true", 1, "0 passed, 0 failed, 0 skipped");
+        assertEquals("0 passed, 0 failed, 0 skipped\nexit 1", dev.summary("counted true"));
     }
 
     @Test
-    void aFailedStepIsNotHiddenByLaterSuccess() {
-        assertSummary(
-                "step Maven exit 3; check lint true",
-                1,
-                "FAILED Maven: exit status 3",
-                "1 passed, 1 failed, 0 skipped");
+    void aRunDoesNotCountTheResultsOfTheLastOne() {
+        dev.run("counted job old false");
+        assertEquals("1 passed, 0 failed, 0 skipped\nexit 0", dev.summary("counted job new true"));
     }
 
     @Test
-    void theProgressLineOfAStepCountsOnlyItsOwnFailedTests() {
-        String script =
-                """
-                say() { echo "$1" >&2; }
-                seeds() {
-                    step first record failed '' A#one
-                    step second record passed '' A#two
-                    step third record failed '' A#three
-                }
-                step all seeds""";
+    void aJvmThatExitsBeforeItsLastTestFails() {
         assertEquals(
-                List.of("1 failed", "exit status 0", "1 failed", "2 failed"),
-                Manual.find("finished: .* s with (.*)", run(script).err()));
-    }
-
-    @Test
-    void anAbortedRunFails() {
-        assertSummary(
-                PASS + "exit 1",
-                1,
-                "FAILED test run: ended early",
-                "1 passed, 1 failed, 0 skipped");
+                "FAILED systemtest: exit status 1\n2 passed, 1 failed, 0 skipped\nexit 1",
+                dev.summary("tag= program='echo passed >\"${!#}/results.tsv\"'\n" + ONE_TEST));
     }
 
     @Test
     void aGuestThatDoesNotBootFailsInCiAndIsSkippedElsewhere() {
-        String script = PASS + "run_guest() { false; }; step guest kernel_tests trixie";
-        String line =
-                " trixie guest: did not boot; see "
-                        + root
-                        + "/target/test-results/guest-trixie.log";
-        assertSummary(script, 1, "FAILED" + line, "1 passed, 1 failed, 0 skipped");
-        ci = false;
-        assertSummary(script, 0, "SKIPPED" + line, "1 passed, 0 failed, 1 skipped");
-    }
-
-    @Test
-    void aGuestThatBootsAndReportsNothingFailsOutsideCiToo() {
-        ci = false;
-        assertSummary(
-                PASS + "run_guest() { echo guest: Linux; }; step guest kernel_tests trixie",
-                1,
-                "FAILED guest: exit status 1",
-                "1 passed, 1 failed, 0 skipped");
-    }
-
-    @Test
-    void eachCommitHasItsOwnSeedInCi() {
-        git("init");
-        git("commit", "--allow-empty", "--message=first");
-        String first = run("echo $WARREN_SEED").out();
-        assertEquals(first, run("echo $WARREN_SEED").out());
-        git("commit", "--allow-empty", "--message=second");
-        assertNotEquals(first, run("echo $WARREN_SEED").out());
-    }
-
-    @Test
-    void theSeedIsOneInCiWithoutGit() {
-        assertSummary("check seed test $WARREN_SEED = 1", 0, "1 passed, 0 failed, 0 skipped");
-    }
-
-    @Test
-    void theTenSlowestClassesArePrinted() throws IOException {
-        Files.writeString(
-                root.resolve("surefire.xml"),
-                "<testsuite name=\"SlowSetup\" time=\"100.2\"><testcase name=\"a\" classname=\"SlowSetup\" time=\"0.1\"/></testsuite>");
-        StringBuilder console =
-                new StringBuilder("<testsuite name=\"JUnit Jupiter\" time=\"999\">");
-        StringBuilder expected =
-                new StringBuilder("The slowest test classes:\n   100 s  SlowSetup\n");
-        for (int i = 12; i > 0; i--) {
-            console.repeat(
-                    "<testcase name=\"a\" classname=\"C%d\" time=\"%d\"/>".formatted(i, i), 2);
-            expected.append(i > 3 ? "%6d s  C%d [old]\n".formatted(2 * i, i) : "");
-        }
-        Files.writeString(root.resolve("console.xml"), console + "</testsuite>");
+        String script = "tag=kernel program='echo no QEMU; false'\n" + ONE_TEST;
+        String line = " bookworm guest: did not boot: no QEMU\n";
         assertEquals(
-                expected.toString(),
-                run("record_reports '' surefire.xml; record_reports old console.xml").err());
+                "FAILED" + line + "1 passed, 1 failed, 0 skipped\nexit 1", dev.summary(script));
+        assertEquals(
+                "SKIPPED" + line + "1 passed, 0 failed, 1 skipped\nexit 0",
+                dev.summary("CI=false " + script));
     }
 
     @Test
-    void aKilledJobFailsAndTheOthersFinish() {
-        assertSummary(
-                """
-                dies() { kill -9 $BASHPID; }
-                passes() { check ok true; }
-                printf '%s\\n' dies passes | concurrently 2""",
-                1, "FAILED background job: killed", "1 passed, 1 failed, 0 skipped");
+    void aGuestThatBootsAndCrashesFailsOutsideCiToo() {
+        assertEquals(
+                "FAILED systemtest in a guest: exit status 1\n1 passed, 1 failed, 0 skipped\nexit 1",
+                dev.summary("CI=false tag=kernel program='echo guest: Linux; false'\n" + ONE_TEST));
     }
 
     @Test
-    void aJobThatExitsWithoutAResultFails() {
-        assertSummary(
-                """
-                aborts() { exit 1; }
-                passes() { check ok true; }
-                printf '%s\\n' aborts passes | concurrently 2""",
-                1, "FAILED background job: ended early", "1 passed, 1 failed, 0 skipped");
+    void theCommitDecidesTheSeedInCiAndElsewhere() {
+        String seed = "counted true >/dev/null; echo $WARREN_SEED";
+        String commit =
+                "git -c user.name=test -c user.email=test@example.org -c commit.gpgSign=false"
+                        + " commit --quiet --allow-empty --message=next; ";
+        assertEquals("1\n", dev.run("echo none >packaging/archived-commit; " + seed).out());
+        String first = dev.run("git init --quiet; " + commit + seed).out();
+        assertEquals(first, dev.run("CI=false; " + seed).out());
+        assertNotEquals(first, dev.run(commit + seed).out());
+        assertEquals("77\n", dev.run("WARREN_SEED=77; " + seed).out());
     }
 
     @Test
-    void jobsOverlapUpToTheLimit() {
-        assertSummary(
-                """
-                alone() { mkdir lock && sleep 0.3 && rmdir lock; }
-                printf '%s alone\\n' a b c | concurrently 1 check
-                mkfifo pipe
-                reader() { timeout 60 cat pipe; }
-                writer() { timeout 60 tee pipe; }
-                printf '%s\\n' 'd reader' 'e writer' | concurrently 2 check""",
-                0, "5 passed, 0 failed, 0 skipped");
-    }
-
-    private void git(String... arguments) {
-        List<String> line =
-                new ArrayList<>(
-                        List.of(
-                                "git",
-                                "-C",
-                                root.toString(),
-                                "-c",
-                                "user.name=test",
-                                "-c",
-                                "user.email=test@example.org",
-                                "-c",
-                                "commit.gpgSign=false"));
-        line.addAll(List.of(arguments));
-        Command.run(line.toArray(String[]::new)).orFail();
-    }
-
-    private Command.Result run(String script) {
-        return Command.run(
-                "bash", "-c", HARNESS, "bash", root.toString(), String.valueOf(ci), script);
-    }
-
-    private void assertSummary(String script, int exit, String... lines) {
-        Command.Result result = run(script);
-        assertEquals(String.join("\n", lines) + "\n", result.out(), result.err());
-        assertEquals(exit, result.exit());
+    void theTimeOfEachClassIsKept() {
+        dev.run("counted job a eval 'record class Fast 9.0 1.5; record class Slow 10.0 2.5'");
+        assertEquals(
+                "10.0\t2.5\tSlow\n9.0\t1.5\tFast\n", dev.run("cat \"$results/classes.tsv\"").out());
     }
 }

@@ -2,92 +2,98 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.lab.Command;
 
-/// The tags that each command of `./dev` excludes, from the real scripts with Maven replaced.
-/// Maven's default is the quick tier, so a command that relied on it would silently lose tests.
+/// Which tests each command of `./dev` selects.
 final class TestTiersTest {
-    private static final String HARNESS =
+    /// A class whose methods are named after their tags, on a machine that can run all of them.
+    private static final String TESTS =
             """
-            set -u
-            root=$1 results=$1 WARREN_SEED=1
-            cp ../pom.xml "$root"
-            for script in junit test soak bench; do . ../scripts/$script.sh; done
-            for stub in is_root ready ready_for_tests say record_reports list_tests compgen; do
-                eval "$stub() { :; }"
-            done
-            step() { "${@:2}"; }
-            maven() {
-                local each tags=none
-                for each; do [[ $each != -P* ]] || tags=$(tags_excluded_by "${each#-P}"); done
-                for each; do [[ $each != -Dtest.excludedGroups=* ]] || tags=${each#*=}; done
-                echo "[$tags]"
-            }
-            eval "$2"
+            for tag in plain root kernel long soak; do
+                printf 'warren.net.OneTest\\t%s\\t%s\\tid\\n' $tag "${tag#plain}"
+            done >list
+            printf 'warren.net.OneBenchmark\\tbenchmark\\t\\tid\\n' >>list
+            for stub in is_root unshare plan_linters plan_variants; do eval "$stub() { :; }"; done
+            run_tests() { cut -f 2 "$job_directory/tests.tsv" >>ran; }
             """;
 
-    @TempDir Path root;
+    private final DevScripts dev;
+
+    TestTiersTest(@TempDir Path root) {
+        dev = new DevScripts(root);
+    }
 
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "test_command --quick | [long,soak,root]",
-                "test_command -Dtest=A | [long,soak]",
-                "is_root() { false; }; test_command -Dtest=A | [long,soak,root]",
-                "test_command --all -Dtest=A | [soak]",
-                "integration_command | [soak]",
-                "soak_large | []",
-                "bench_nodes cni | []"
+                "ready_for_tests() { exit 1; }; counted test_command --quick | plain",
+                "counted test_command | kernel plain root",
+                "counted test_command --all | kernel long plain root",
+                "counted test_command --all -Dgroups=root,long | long root",
+                "counted test_command --all -Dtest=OneTest#lo*,warren/net/OneTest#root | long root",
+                "counted test_command -Dtest=OneBenchmark | benchmark",
+                "counted kernel_command trixie | kernel",
+                "soak_command large | soak"
             })
-    void eachCommandChoosesItsTags(String command, String excluded) {
-        assertEquals(excluded, run(command));
+    void eachCommandSelectsItsTests(String command, String ran) {
+        assertEquals(ran + "\nexit 0", dev.summary(TESTS + command + " >&2 && sort ran | xargs"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"neTest", "OneTest#long", "OneTest#pla"})
+    void aSelectionThatMatchesNothingFails(String selection) {
+        String summary = dev.summary(TESTS + "counted test_command -Dtest=" + selection);
+        assertTrue(summary.contains("no test matches") && summary.endsWith("exit 1"), summary);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"is_root, they need root", "unshare, they need namespaces"})
+    void withoutPrivilegesTheOtherTestsRunButCiFails(String failing, String reason) {
+        String script = TESTS + failing + "() { false; }; counted test_command && cat ran";
+        String summary = dev.summary("CI=false\n" + script);
+        assertTrue(summary.contains("SKIPPED 2 tests: " + reason), summary);
+        assertTrue(summary.endsWith(" skipped\nplain\nexit 0"), summary);
+        assertEquals(1, dev.run(script).exit());
+    }
+
+    /// Maven always excludes the tests that need a guest.
     @Test
-    void theQuickTierIsMavensDefaultAndInstallsNoTestTools() {
+    void theQuickTierIsMavensDefault() {
         assertEquals(
-                run(
-                        ". ../scripts/build.sh; echo \"[$(pom_property . test.excludedGroups | head -n 1)]\""),
-                run("ready_for_tests() { exit 1; }; test_command --quick"));
+                dev.summary("echo $(pom_property . test.excludedGroups | head -n 1),kernel"),
+                dev.summary("profile_value quick test.excludedGroups"));
     }
 
     /// Otherwise the profile would silently omit the class.
     @ParameterizedTest
     @CsvSource({
         "docker, new Docker(Cluster)?[(]",
-        "scalable, \"warren[.](seeds|agents|paths|megabytes|containers|nodes|lookups|rotations)"
+        "scalable, \"warren[.](seeds|agents|paths|megabytes|containers|nodes|lookups|rotations|updates|restarts|bulkSeconds)"
     })
     void classesHaveTheTagOfTheProfileThatAffectsThem(String tag, String use) {
         String untagged =
-                "grep -rlE --include='*Test.java' '%s' ../*/src/test/java | xargs grep -L '@Tag(\"%s\")' | grep -v TestTiersTest || true";
-        assertEquals("", run(untagged.formatted(use, tag)));
+                "grep -rlE --include='*Test.java' '%s' ../*/src/test/java | xargs grep -L '@Tag(\"%s\")' | grep -v TestTiersTest";
+        assertEquals("", Command.run("sh", "-c", untagged.formatted(use, tag)).out());
     }
 
-    /// Surefire ignores a name that matches nothing.
     @Test
-    void theClassesThatProfilesNameExist() {
-        String names = "sed -n '/<test>/p' ../pom.xml | grep -oE '[A-Za-z]+Test'";
-        assertNotEquals("", run(names));
+    void theClassesThatProfilesAndDurationsNameExist() {
+        String text = dev.run("grep '<test>' pom.xml; cat scripts/durations.tsv").out();
+        List<String> names = Manual.find("(\\w+Test)\\b", text);
+        String files = Command.run("sh", "-c", "find ../*/src/test/java").orFail().out();
+        assertFalse(names.isEmpty());
         assertEquals(
-                "",
-                run(
-                        "for name in $("
-                                + names
-                                + "); do find ../*/src/test -name $name.java | grep -q . || echo $name; done"));
-    }
-
-    private String run(String command) {
-        return Command.run("bash", "-c", HARNESS, "bash", root.toString(), command)
-                .orFail()
-                .out()
-                .strip();
+                List.of(),
+                names.stream().filter(name -> !files.contains("/" + name + ".java")).toList());
     }
 }
