@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import warren.control.ControlClient;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
@@ -18,16 +19,15 @@ import warren.lab.WarrenNode;
 @Tag("kernel")
 @Tag("long")
 class KernelDeviceTest {
+    @RegisterExtension final KernelPair pair = new KernelPair();
+
     @Test
     void aLaptopBehindNatReachesAContainerByNameUntilItIsRemoved() {
-        try (Lan internet = new Lan();
-                Lan home = new Lan(1)) {
-            WarrenNode gateway = node(internet, "gateway", 1);
-            WarrenNode other = node(internet, "other", 2);
+        try (Lan home = new Lan(1)) {
+            WarrenNode gateway = pair.alpha();
+            WarrenNode other = pair.beta();
             Laptop laptop = new Laptop(home.machine("laptop", 2));
-            Nat.PORT_RESTRICTED.between(home, internet, 11);
-            gateway.init();
-            other.join(gateway);
+            Nat.PORT_RESTRICTED.between(home, pair.lan(), 11);
             other.container("db", null);
             gateway.ask(
                     agent ->
@@ -64,12 +64,5 @@ class KernelDeviceTest {
             gateway.ask(agent -> agent.removeDevice(new DeviceRef("phone")));
             assertFalse(gateway.machine().succeeds("ip", "link", "show", "wrdev"));
         }
-    }
-
-    private static WarrenNode node(Lan lan, String name, int host) {
-        WarrenNode node =
-                new WarrenNode(lan.machine(name, host), System.getProperty("warren.launcher"));
-        node.machine().write("/etc/warren/agent.conf", "tunnel = kernel\n");
-        return node;
     }
 }

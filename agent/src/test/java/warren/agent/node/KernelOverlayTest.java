@@ -7,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.lab.Lan;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
 import warren.net.IpAddress;
@@ -22,14 +21,12 @@ import warren.net.IpPrefix;
 class KernelOverlayTest {
     private static final int PING_BYTES = 20_000;
 
-    @AutoClose private final Lan lan = new Lan();
+    @RegisterExtension final KernelPair pair = new KernelPair();
 
     @Test
     void containersCommunicateOverKernelWireGuardByDefault() throws IOException {
-        WarrenNode alpha = unconfiguredNode("alpha", 1);
-        WarrenNode beta = unconfiguredNode("beta", 2);
-        alpha.init();
-        beta.join(alpha);
+        WarrenNode alpha = pair.alpha();
+        WarrenNode beta = pair.beta();
         alpha.container("ca", "10.100.0.2");
         beta.container("cb", "10.100.0.3");
         alpha.awaitPing("ca", "10.100.0.3");
@@ -75,12 +72,5 @@ class KernelOverlayTest {
         String connect = "</dev/tcp/" + IpAddress.v4((int) block.low() + 9) + "/80";
         String error = client.inContainer("ca", "env", "LC_ALL=C", "bash", "-c", connect).err();
         assertTrue(error.contains("Connection refused"), error);
-    }
-
-    private WarrenNode unconfiguredNode(String name, int host) {
-        WarrenNode node =
-                new WarrenNode(lan.machine(name, host), System.getProperty("warren.launcher"));
-        node.machine().sh("rm /etc/warren/agent.conf");
-        return node;
     }
 }

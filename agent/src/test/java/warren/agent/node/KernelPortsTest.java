@@ -7,12 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import warren.control.ControlClient;
 import warren.lab.Await;
-import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.Running;
 import warren.lab.WarrenNode;
@@ -39,22 +38,22 @@ class KernelPortsTest {
             sleep;
             """;
 
-    @AutoClose private final Lan lan = new Lan();
+    @RegisterExtension final KernelPair pair = new KernelPair();
 
     @Test
     void noSocketGetsTheTunnelsPortByChance() {
-        WarrenNode seed = node("seed", 1, "");
-        WarrenNode node = node("node", 2, "");
+        WarrenNode seed = pair.alpha();
+        WarrenNode node = pair.beta();
         Machine machine = node.machine();
+        String range = machine.sh("sysctl -n net.ipv4.ip_local_port_range").strip();
         machine.sh("sysctl -qw net.ipv4.ip_local_port_range='51819 51826'");
-        seed.init();
-        node.join(seed);
         assertOwnsItsPorts(node, seed);
 
         machine.reboot();
         machine.sh("echo >/proc/sys/net/ipv4/ip_local_reserved_ports");
         node.startAgent();
         assertOwnsItsPorts(node, seed);
+        machine.sh("sysctl -qw net.ipv4.ip_local_port_range='" + range + "'");
     }
 
     private static void assertOwnsItsPorts(WarrenNode node, WarrenNode peer) {
@@ -77,11 +76,9 @@ class KernelPortsTest {
 
     @Test
     void statusNamesTheHolderOfTheTunnelsPortAndTheNodeRecovers() {
-        WarrenNode seed = node("seed", 1, "");
-        WarrenNode node = node("node", 2, "");
+        WarrenNode seed = pair.alpha();
+        WarrenNode node = pair.beta();
         Machine machine = node.machine();
-        seed.init();
-        node.join(seed);
         awaitTunnel(node, seed);
 
         machine.reboot();
@@ -104,7 +101,9 @@ class KernelPortsTest {
 
     @Test
     void aDevicePortEqualToTheTunnelsIsRefused() {
-        WarrenNode node = node("node", 1, "device-port = 51820");
+        Machine machine = pair.lan().machine("misconfigured", 3);
+        WarrenNode node = new WarrenNode(machine, System.getProperty("warren.launcher"));
+        machine.write("/etc/warren/agent.conf", "tunnel = kernel\ndevice-port = 51820\n");
         node.launchAgent();
         Await.until("the agent exits", Await.TIMEOUT, () -> !node.agent().isAlive(), node::log);
 
@@ -121,12 +120,5 @@ class KernelPortsTest {
         node.awaitHealthy();
         assertEquals("kernel", node.ask(ControlClient::status).node().tunnel());
         assertEquals("51820", node.machine().sh("wg show wg0 listen-port").strip());
-    }
-
-    private WarrenNode node(String name, int host, String setting) {
-        WarrenNode node =
-                new WarrenNode(lan.machine(name, host), System.getProperty("warren.launcher"));
-        node.machine().write("/etc/warren/agent.conf", "tunnel = kernel\n" + setting + "\n");
-        return node;
     }
 }

@@ -20,6 +20,7 @@ class KernelWebSocketTest {
     @AutoClose private final Lan lan = new Lan();
 
     @Test
+    @Tag("soak")
     void aNodeWithoutUdpReachesEveryMember() throws IOException {
         String launcher = System.getProperty("warren.launcher");
         WarrenNode entry = node("entry", 1, launcher, "websocket = 443");

@@ -12,6 +12,7 @@ import warren.agent.reconcile.FastPathDifferentialTest.Lan;
 
 /// The verifier, the helper functions and conntrack differ between kernels.
 @Tag("kernel")
+@Tag("long")
 class KernelFastPathTest {
     @TempDir Path directory;
 
@@ -20,14 +21,12 @@ class KernelFastPathTest {
         FastPathDifferentialTest.assertSameOutput(directory, Lan.DIRECT, 4000);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = "DIRECT", mode = EnumSource.Mode.EXCLUDE)
     void doesSoOnOtherNetworks(Lan lan) throws IOException {
         FastPathDifferentialTest.assertSameOutput(directory, lan, 4000);
     }
 
-    @Tag("long")
     @Test
     void clientsComeAndGo() throws IOException {
         AccessDifferentialTest.assertSameVerdicts(directory, 6);

@@ -28,6 +28,7 @@ import warren.net.PublicKey;
 
 /// The contract against the kernel's WireGuard, in a guest of the test's own: see `./dev kernel`.
 @Tag("kernel")
+@Tag("long")
 class KernelTunnelTest extends TunnelContract {
     private static final String NAME = "wagk0";
 
