@@ -18,7 +18,7 @@
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <!-- A hundred JVMs start here and end soon: what their compilers optimise is never earned back. -->
     <test.jvmArgs>-XX:TieredStopAtLevel=1</test.jvmArgs>
-    <test.nodeArgs>-XX:TieredStopAtLevel=1 -XX:+UnlockExperimentalVMOptions -XX:-AOTCompileEagerly</test.nodeArgs>
+    <test.nodeArgs>-XX:TieredStopAtLevel=1 -XX:+UnlockExperimentalVMOptions -XX:-AOTCompileEagerly -XX:CompileThresholdScaling=10 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</test.nodeArgs>
   </properties>
 
   <dependencies>

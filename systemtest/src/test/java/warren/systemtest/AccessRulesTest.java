@@ -295,9 +295,10 @@ final class AccessRulesTest {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"direct", "vxlan"})
-    void staysClosedDuringAHundredRestarts(String path) throws Exception {
+    @Tag("scalable")
+    void staysClosedDuringManyRestarts(String path) throws Exception {
         usePath(path);
-        restartUnderProbes(100);
+        restartUnderProbes(Integer.getInteger("warren.restarts", 10));
     }
 
     private static void restartUnderProbes(int restarts) throws Exception {

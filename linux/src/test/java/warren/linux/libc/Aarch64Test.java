@@ -17,6 +17,7 @@ import warren.linux.testing.Programs;
 
 /// Checks the bindings against Debian 13 for AArch64, in user-mode QEMU.
 @Tag("root")
+@Tag("long")
 final class Aarch64Test {
     @TempDir Path directory;
 
@@ -37,7 +38,7 @@ final class Aarch64Test {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     void theBindingsWorkOnTheArm64Jdk() throws Exception {
         DebianRoot root = DebianRoot.of("trixie/arm64", "openjdk-25-jre-headless", "libssl3t64");
         root.relativizeLinks("usr/lib/jvm");
