@@ -7,9 +7,9 @@
 # shellcheck disable=SC2034 # for the scripts that source this
 node_packages=nftables,iproute2,tcpdump,iputils-ping,iperf3,wireguard-tools
 
-# run_mmdebstrap SUITE TARGET LOG [OPTION...]: TARGET is a directory or a .tar file.
+# run_mmdebstrap SUITE TARGET LOG [OPTION...]: TARGET is a new directory or .tar file.
 run_mmdebstrap() {
-    local setting isolated=() options=("${@:4}") keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+    local setting mirror mirrors=("${WARREN_DEBIAN_MIRROR:-}") isolated=() options=("${@:4}") keyring=/usr/share/keyrings/debian-archive-keyring.gpg
     need_commands mmdebstrap
     [[ -e $keyring ]] || install_packages debian-archive-keyring
     # Reach the mirror as this machine's apt does, which may use a proxy or a snapshot.
@@ -17,9 +17,15 @@ run_mmdebstrap() {
         options+=("--aptopt=$setting")
     done < <(apt-config dump --no-empty Acquire::Check-Valid-Until Acquire::http Acquire::https)
     [[ " $* " == *' --variant=extract '* ]] || isolated=(unshare --mount)
-    # mmdebstrap passes its next free file descriptor to dash, which accepts only those below 10.
-    "${isolated[@]}" mmdebstrap --keyring="$keyring" "${options[@]}" "$1" "$2" ${WARREN_DEBIAN_MIRROR:+"$WARREN_DEBIAN_MIRROR"} \
-        >"$3" 2>&1 </dev/null 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- || die "mmdebstrap failed for Debian $1; see $3"
+    # Debian 11's security suite has expired, and mmdebstrap omits it if given a mirror. The rest is moving to the archive.
+    [[ $1 != bullseye || ${mirrors[0]} ]] || mirrors=(http://{deb,archive}.debian.org/debian)
+    for mirror in "${mirrors[@]}"; do
+        # mmdebstrap passes its next free file descriptor to dash, which accepts only those below 10.
+        "${isolated[@]}" mmdebstrap --keyring="$keyring" "${options[@]}" "$1" "$2" ${mirror:+"$mirror"} \
+            </dev/null 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- && return
+        rm -rf --one-file-system "$2"
+    done >"$3" 2>&1
+    die "mmdebstrap failed for Debian $1; see $3"
 }
 
 # bootstrap SUITE TARGET LOG [OPTION...]: installs a minimal root.
