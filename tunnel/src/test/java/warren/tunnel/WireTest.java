@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import warren.lab.Await;
-import warren.lab.Running;
 
 /// Compares the state that our tunnel reports, and the traffic it survives, with what is really on
 /// the wire.
@@ -28,20 +26,14 @@ class WireTest {
     @TempDir Path directory;
     private TestPair pair;
     private Path pcap;
-    private Process tcpdump;
+    private warren.lab.Capture tcpdump;
 
     @BeforeEach
     void start() throws Exception {
         pair = new TestPair();
         pair.a.startTunnel(TestPair.TUNNEL);
-        pcap = Files.createDirectories(directory.resolve("capture")).resolve("wire.pcap");
-        tcpdump =
-                pair.a.start(
-                        "tcpdump.log",
-                        "tcpdump --immediate-mode -i wtnu -U -Z root -w %s udp port 51820"
-                                .formatted(pcap)
-                                .split(" "));
-        Await.until("tcpdump to listen", () -> pair.a.log("tcpdump.log").contains("listening on"));
+        pcap = directory.resolve("wire.pcap");
+        tcpdump = new warren.lab.Capture(pair.a.machine, "wtnu", "udp port 51820");
     }
 
     @AfterEach
@@ -122,11 +114,7 @@ class WireTest {
     }
 
     private Capture captured() throws Exception {
-        // On SIGINT it discards the packets that it has not read yet.
-        new Running(tcpdump, directory.resolve("tcpdump.log")).awaitIdle();
-        pair.a.run("pkill -INT tcpdump"); // makes it write its buffer
-        tcpdump.waitFor();
-        return Capture.read(pcap);
+        return Capture.read(Files.write(pcap, tcpdump.stop(_ -> true)));
     }
 
     private static List<Long> transfer(TestNode node) throws Exception {

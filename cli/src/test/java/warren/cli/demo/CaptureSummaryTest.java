@@ -17,7 +17,7 @@ final class CaptureSummaryTest {
     @TempDir private Path directory;
 
     private CaptureSummary in(byte[]... frames) throws IOException, InterruptedException {
-        Path capture = Files.write(directory.resolve("pcap"), Frames.pcap(List.of(frames)));
+        Path capture = Files.write(directory.resolve("frames.pcap"), Frames.pcap(List.of(frames)));
         return CaptureSummary.in(capture, Ping.MARKER, 7);
     }
 
