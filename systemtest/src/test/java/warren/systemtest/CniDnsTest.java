@@ -39,7 +39,7 @@ final class CniDnsTest {
 
     @Test
     void podmanPublishesItsAliasesAndResolvesDockerNames() {
-        Podman podman = new Podman(node.machine());
+        Podman podman = Podman.withCni(node.machine());
         node.warren("cni", "enable").orFail();
         podman.run(
                 "cache",

@@ -27,6 +27,7 @@ import warren.lab.Command;
 import warren.lab.Containerd;
 import warren.lab.Lan;
 import warren.lab.Machine;
+import warren.lab.Podman;
 import warren.lab.Running;
 import warren.lab.WarrenNode;
 
@@ -276,14 +277,12 @@ final class CniTest {
     @Test
     void enablingDoesNotSwitchANewPodmanToCni() {
         b.warren("cni", "disable").orFail();
-        b.machine()
-                .sh(
-                        "rm -f /var/lib/containers /etc/containers; install -D /bin/false /usr/local/libexec/podman/netavark");
-        b.machine().export("STORAGE_DRIVER", "vfs");
+        Podman podman = Podman.withoutBackend(b.machine());
+        b.machine().sh("install -D /bin/false /usr/local/libexec/podman/netavark");
         b.warren("cni", "enable").orFail();
         assertEquals(
                 "netavark",
-                b.machine().sh("podman info --format '{{.Host.NetworkBackend}}'").strip());
+                podman.podman("info", "--format={{.Host.NetworkBackend}}").orFail().out().strip());
     }
 
     /// What Podman 5 calls, with and without an agent.

@@ -51,7 +51,7 @@ final class Engines {
     /// @param enableWarren enables Warren's CNI plugin; null for the engines' own bridges
     Engines(Docker docker, Runnable enableWarren) {
         machine = docker.machine();
-        podman = new Podman(machine);
+        podman = Podman.withCni(machine);
         containerd = new Containerd(machine);
         boolean onBridges = enableWarren == null;
         if (onBridges) {
