@@ -4,6 +4,7 @@ package warren.cluster.gossip;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static warren.cluster.gossip.WireDecoder.SENDER;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -15,7 +16,8 @@ import warren.cluster.node.Nodes;
 import warren.net.PublicKey;
 import warren.net.WebSocketUrl;
 
-/// [ExtensionSamples] with an entry point's record, invitations and the epoch exchange.
+/// [ExtensionSamples] with the records of an entry point and an ephemeral node, invitations and the
+/// epoch exchange.
 final class EntryPointSamples {
     static void main() {
         ExtensionSamples.main();
@@ -28,6 +30,10 @@ final class EntryPointSamples {
                         SENDER,
                         Nodes.CLUSTER);
         print("entry-point-record", record.toBytes());
+        NodeRecord ephemeral =
+                NodeRecord.signWithOptionalFields(
+                        record.content(), null, null, Duration.ofHours(20), SENDER, Nodes.CLUSTER);
+        print("ephemeral-record", ephemeral.toBytes());
 
         List<HostPort> seeds = List.of(new HostPort("192.0.2.1", 51821));
         Invitation invitation = Invitation.issue(Nodes.CLUSTER, SENDER, new InvitationId(1), seeds);

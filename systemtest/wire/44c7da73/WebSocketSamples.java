@@ -37,6 +37,7 @@ final class WebSocketSamples {
                 new Settings(
                         51820,
                         51822,
+                        new ProbePorts(7, 8, 9),
                         new Settings.Server(address, 51821, true, "certificate\nkey\n"),
                         Map.of(-7L, urls),
                         new ProxySettings("http://user:password@proxy.example:3128", "10.0.0.0/8"),

@@ -4,6 +4,7 @@ package warren.agent.diagnostics;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Base64;
+import warren.agent.host.DiagnosticDatagram;
 import warren.control.ContainerStatus;
 import warren.control.MemberQuestion;
 import warren.control.Message;
@@ -16,10 +17,10 @@ final class DiagnosticSamples {
     }
 
     private static void print(String kind, Message message) throws ReflectiveOperationException {
-        Field code = DiagnosticTransport.class.getDeclaredField(kind);
+        Field code = DiagnosticDatagram.class.getDeclaredField(kind);
         Method encode =
-                DiagnosticTransport.class.getDeclaredMethod(
-                        "datagram", byte.class, long.class, byte[].class);
+                DiagnosticDatagram.class.getDeclaredMethod(
+                        "encode", byte.class, long.class, byte[].class);
         code.setAccessible(true);
         encode.setAccessible(true);
         IO.println(

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 import warren.control.ControlClient;
 import warren.control.TrustRequest;
+import warren.lab.Docker;
+import warren.lab.Laptop;
 import warren.lab.WarrenNode;
 
 /// Records the state of an [OldCluster] in `systemtest/target/state`. It runs only when selected by
@@ -119,42 +121,106 @@ final class StateSampleGenerator {
         }
     }
 
-    /// `gateway` is an entry point with two devices. It joins at a URL that is in no record, and
-    /// exchanges a grant with `a` in each direction.
     @Test
     void devicesRulesAndEntryPoints() throws IOException {
         try (OldCluster cluster = new OldCluster("44c7da73")) {
-            cluster.form("websocket = 443\n");
-            WarrenNode seed = cluster.a;
-            WarrenNode node = new WarrenNode(cluster.lan.machine("gateway", 5), cluster.launcher);
-            node.machine().sh("ip addr add 192.168.0.6/24 dev eth0");
-            node.configure("websocket = 443");
-            node.startAgent();
-            String via = seed.ask(ControlClient::webSocket).url().replace("#", "/via#");
-            node.warrenReading(seed.invitation(), "join", "-", "--name", "gateway", "--via", via)
-                    .orFail();
-            node.awaitAlivePeers(2);
-            node.warren("network", "create", "backend").orFail();
-            node.container("api", "10.100.0.7", "cache,*:8080");
-            seed.container("cache", "10.100.0.8", "api");
-            node.awaitPing("api", "10.100.0.8");
-            seed.awaitPing("cache", "10.100.0.7");
-            String laptop = node.warren("device", "add", "laptop").orFail().out();
-            node.warren("device", "add", "phone", "--network", "backend", "--ttl", "8h").orFail();
-
-            ObjectNode reported = (ObjectNode) node.json("status");
-            reported.put("time", Instant.now().toString()).put("via", via).put("laptop", laptop);
-            reported.put("seed", seed.ask(ControlClient::status).node().id());
-            reported.set("devices", node.json("device", "list"));
-            cluster.status.put(node, reported);
-            for (WarrenNode each : List.of(node, cluster.b)) {
-                each.stopAgent("TERM");
-                save(cluster, each, "44c7da73");
-            }
-            copyFiles(
-                    node.machine().file("/run/warren/backup"),
-                    Path.of("target/state/44c7da73/gateway-backup"));
+            saveWithGateway(cluster, formWithGateway(cluster, ""), "44c7da73");
         }
+    }
+
+    /// The gateway also has a connected device, knows that `c` is dead, and serves a container of
+    /// the ephemeral node `runner`.
+    @Test
+    void ephemeralNodesAndDiscovery() throws IOException {
+        try (OldCluster cluster = new OldCluster("542508b9")) {
+            WarrenNode gateway = formWithGateway(cluster, "discovery = warren");
+            ObjectNode reported = (ObjectNode) cluster.status.get(gateway);
+            reported.set("dead", cluster.status.get(cluster.c).at("/node/id"));
+            Laptop laptop = new Laptop(cluster.lan.machine("laptop", 7));
+            laptop.up(
+                    reported.get("laptop")
+                            .stringValue()
+                            .replace("[Interface]", "[Interface]\nListenPort = 40000"));
+            laptop.awaitPing(OldCluster.ON_A);
+            WarrenNode runner = addRunner(cluster);
+            String saved =
+                    "cd /var/lib/warren && ls device-endpoints descriptions/* && grep DEAD absences";
+            gateway.await(
+                    "it has saved its files", _ -> gateway.machine().succeeds("sh", "-c", saved));
+
+            saveWithGateway(cluster, gateway, "542508b9");
+            copyFiles(
+                    gateway.machine().file("/var/lib/warren/descriptions"),
+                    Path.of("target/state/542508b9/gateway/descriptions"));
+            runner.stopAgent("TERM");
+            save(cluster, runner, "542508b9");
+        }
+    }
+
+    /// Its shared container `shop` still waits for its first health check.
+    private static WarrenNode addRunner(OldCluster cluster) {
+        WarrenNode node = new WarrenNode(cluster.lan.machine("runner", 6), cluster.launcher);
+        node.machine().sh("ip addr add 192.168.0.7/24 dev eth0");
+        Docker docker = new Docker(node.machine());
+        docker.start();
+        node.startAgent();
+        String join = "join - --name runner --ephemeral --forget-after 2h";
+        node.warrenReading(cluster.a.invitation(), join.split(" ")).orFail();
+        node.warren("docker", "enable").orFail();
+        docker.run(
+                "shop",
+                List.of(
+                        "--network=warren",
+                        "--label=warren.share=traefik",
+                        "--label=traefik.enable=true",
+                        "--health-cmd=true",
+                        "--health-interval=1h"),
+                "sleep",
+                "inf");
+        ObjectNode reported = (ObjectNode) node.json("status");
+        reported.put("shared", docker.inspect("shop", "{{.Id}}").substring(0, 12));
+        cluster.status.put(node, reported);
+        return node;
+    }
+
+    /// `gateway` is an entry point with two devices. It joins at a URL that is in no record, and
+    /// exchanges a grant with `a` in each direction.
+    private static WarrenNode formWithGateway(OldCluster cluster, String setting) {
+        cluster.form("websocket = 443\n");
+        WarrenNode seed = cluster.a;
+        WarrenNode node = new WarrenNode(cluster.lan.machine("gateway", 5), cluster.launcher);
+        node.machine().sh("ip addr add 192.168.0.6/24 dev eth0");
+        node.configure("websocket = 443", setting);
+        node.startAgent();
+        String via = seed.ask(ControlClient::webSocket).url().replace("#", "/via#");
+        node.warrenReading(seed.invitation(), "join", "-", "--name", "gateway", "--via", via)
+                .orFail();
+        node.awaitAlivePeers(2);
+        node.warren("network", "create", "backend").orFail();
+        node.container("api", "10.100.0.7", "cache,*:8080");
+        seed.container("cache", "10.100.0.8", "api");
+        node.awaitPing("api", "10.100.0.8");
+        seed.awaitPing("cache", "10.100.0.7");
+        String laptop = node.warren("device", "add", "laptop").orFail().out();
+        node.warren("device", "add", "phone", "--network", "backend", "--ttl", "8h").orFail();
+
+        ObjectNode reported = (ObjectNode) node.json("status");
+        reported.put("time", Instant.now().toString()).put("via", via).put("laptop", laptop);
+        reported.put("seed", seed.ask(ControlClient::status).node().id());
+        reported.set("devices", node.json("device", "list"));
+        cluster.status.put(node, reported);
+        return node;
+    }
+
+    private static void saveWithGateway(OldCluster cluster, WarrenNode gateway, String commit)
+            throws IOException {
+        for (WarrenNode each : List.of(gateway, cluster.b)) {
+            each.stopAgent("TERM");
+            save(cluster, each, commit);
+        }
+        copyFiles(
+                gateway.machine().file("/run/warren/backup"),
+                Path.of("target/state", commit, "gateway-backup"));
     }
 
     private static String runWithRelease(

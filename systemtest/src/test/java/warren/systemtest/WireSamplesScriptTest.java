@@ -29,7 +29,7 @@ final class WireSamplesScriptTest {
                         Duration.ofMinutes(10))
                 .orFail();
 
-        assertEquals(samples(Path.of(".."), "44c7da73"), samples(output, "next"));
+        assertEquals(samples(Path.of(".."), "542508b9"), samples(output, "next"));
     }
 
     private static String samples(Path root, String release) {

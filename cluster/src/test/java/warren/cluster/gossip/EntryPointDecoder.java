@@ -16,8 +16,8 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 
-/// Adds the formats that 110ed4d3 lacks to [ExtensionDecoder], which must compile against that
-/// commit: an entry point's record and invitation, and the epoch exchange.
+/// Adds the formats that 110ed4d3 lacks to [ExtensionDecoder]: an entry point's record and
+/// invitation, an ephemeral node's record, and the epoch exchange.
 final class EntryPointDecoder {
     private EntryPointDecoder() {}
 
@@ -30,6 +30,14 @@ final class EntryPointDecoder {
                                 ExtensionDecoder.decode("next-key-record", bytes),
                                 record.entryPoint(),
                                 record.supports(Capability.ACCESS_RULES));
+            }
+            case "ephemeral-record" -> {
+                NodeRecord record = (NodeRecord) NodeRecord.parse(bytes);
+                yield "%s signed=%s expiry=%s"
+                        .formatted(
+                                record.forgetAfter(),
+                                record.isSignedFor(Nodes.CLUSTER),
+                                record.supports(Capability.EXPIRY));
             }
             case "invitation" -> {
                 String text = new String(bytes, US_ASCII);
