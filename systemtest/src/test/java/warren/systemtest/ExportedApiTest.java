@@ -29,14 +29,14 @@ final class ExportedApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "110ed4d3", "44c7da73"})
+    @ValueSource(strings = {"3e15212", "110ed4d3", "44c7da73", "542508b9"})
     void everyPublicMemberStillExists(String release) throws IOException {
         assertEquals(
                 "", missing(release, member -> !member.contains(": " + ExportedApi.COMPONENTS)));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"110ed4d3", "44c7da73"})
+    @ValueSource(strings = {"110ed4d3", "44c7da73", "542508b9"})
     void recordsKeepTheirComponents(String release) throws IOException {
         assertEquals(
                 "",
@@ -48,7 +48,7 @@ final class ExportedApiTest {
     @Test
     void nothingIsExportedByAccident() throws IOException {
         Set<String> added = new TreeSet<>(current);
-        added.removeAll(released("44c7da73"));
+        added.removeAll(released("542508b9"));
         assertEquals(
                 Files.readString(Path.of("src/test/resources/exports-added.txt")).strip(),
                 String.join("\n", added),

@@ -16,13 +16,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 
-/// Reads what 44c7da73 wrote. `systemtest/wire-samples` creates the samples.
+/// Reads what earlier releases wrote. `systemtest/wire-samples` creates the samples.
+@ParameterizedClass
+@ValueSource(strings = {"44c7da73", "542508b9"})
 final class WebSocketSamplesTest {
-    private static final Path SAMPLES = Path.of("src/test/resources/wire/44c7da73");
+    private static final Path SAMPLES = Path.of("src/test/resources/wire");
+
+    @Parameter String release;
 
     @Test
     void hellosKeepTheirLayout() throws IOException {
@@ -80,15 +87,15 @@ final class WebSocketSamplesTest {
                 new Settings(
                         51820,
                         51822,
-                        ProbePorts.NONE,
+                        release.equals("44c7da73") ? ProbePorts.NONE : new ProbePorts(7, 8, 9),
                         new Settings.Server(address, 51821, true, "certificate\nkey\n"),
                         Map.of(-7L, urls),
                         new ProxySettings("http://user:password@proxy.example:3128", "10.0.0.0/8"),
                         new UUID(3, 4));
-        assertEquals(settings, Settings.load(SAMPLES));
+        assertEquals(settings, Settings.load(SAMPLES.resolve(release)));
     }
 
-    private static ByteBuffer sample(String name) throws IOException {
-        return ByteBuffer.wrap(Files.readAllBytes(SAMPLES.resolve(name)));
+    private ByteBuffer sample(String name) throws IOException {
+        return ByteBuffer.wrap(Files.readAllBytes(SAMPLES.resolve(release).resolve(name)));
     }
 }

@@ -13,15 +13,20 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateSamples;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.net.IpAddress;
 
-/// Reads the grant messages and files that 44c7da73 wrote.
+/// Reads the grant messages and files that earlier releases wrote.
+@ParameterizedClass
+@ValueSource(strings = {"44c7da73", "542508b9"})
 final class GrantSamplesTest {
-    private static final String SAMPLE = "44c7da73/gateway";
+    @Parameter String release;
 
     @TempDir Path directory;
 
@@ -36,7 +41,7 @@ final class GrantSamplesTest {
                         new GrantMessage.Retry(5, -6),
                         new GrantMessage.Recall());
         List<String> lines =
-                Files.readAllLines(Path.of("src/test/resources/wire/44c7da73/grants.txt"));
+                Files.readAllLines(Path.of("src/test/resources/wire", release, "grants.txt"));
         assertEquals(messages.size(), lines.size());
         for (int i = 0; i < lines.size(); i++) {
             byte[] sample = Base64.getDecoder().decode(lines.get(i));
@@ -47,23 +52,27 @@ final class GrantSamplesTest {
 
     @Test
     void keepsIssuedGrants() throws IOException {
-        assertEquals(grantWithNodeA("api", "10.100.0.7"), load(SAMPLE, NodeFiles.GRANTS));
+        assertEquals(grantWithNodeA("api", "10.100.0.7"), load(gateway(), NodeFiles.GRANTS));
     }
 
     @Test
     void keepsHeldGrants() throws IOException {
         assertEquals(
-                grantWithNodeA("cache", "10.100.0.8"), load(SAMPLE + "-backup", "grants-held"));
+                grantWithNodeA("cache", "10.100.0.8"), load(gateway() + "-backup", "grants-held"));
     }
 
     private Map<NodeId, Set<NamedAddress>> load(String sample, String file) throws IOException {
-        NodeId self = NodeId.parse(StateSamples.id(SAMPLE));
+        NodeId self = NodeId.parse(StateSamples.id(gateway()));
         return new GrantsFile(StateSamples.copy(sample, directory).directory(), file, self).load();
     }
 
-    private static Map<NodeId, Set<NamedAddress>> grantWithNodeA(String name, String address) {
+    private Map<NodeId, Set<NamedAddress>> grantWithNodeA(String name, String address) {
         return Map.of(
-                NodeId.parse(StateSamples.status(SAMPLE, "/seed").stringValue()),
+                NodeId.parse(StateSamples.status(gateway(), "/seed").stringValue()),
                 Set.of(new NamedAddress(name, IpAddress.parse(address))));
+    }
+
+    private String gateway() {
+        return release + "/gateway";
     }
 }

@@ -1,26 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.device;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateSamples;
 import warren.wireguard.X25519;
 
-/// Reads the `devices.json` that 44c7da73 wrote.
+/// Reads the files about devices that earlier releases wrote.
 final class DeviceSamplesTest {
-    private static final String SAMPLE = "44c7da73/gateway";
-
     @Test
-    void theKeysMatchTheConfigurationThatTheDeviceReceived() throws IOException {
+    void aDeviceKeepsItsLastEndpoint(@TempDir Path directory) throws IOException {
+        var state = StateSamples.copy("542508b9/gateway", directory).directory();
+        Device laptop = DevicesFile.parse(state.read(NodeFiles.DEVICES)).devices().getFirst();
+        assertEquals("10.9.0.7:40000", String.valueOf(new LastEndpoints(state, 0).of(laptop)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"44c7da73/gateway", "542508b9/gateway"})
+    void theKeysMatchTheConfigurationThatTheDeviceReceived(String sample) throws IOException {
         DevicesFile file =
                 DevicesFile.parse(
-                        Files.readAllBytes(StateSamples.path(SAMPLE).resolve(NodeFiles.DEVICES)));
-        List<String> laptop = StateSamples.status(SAMPLE, "/laptop").stringValue().lines().toList();
+                        Files.readAllBytes(StateSamples.path(sample).resolve(NodeFiles.DEVICES)));
+        List<String> laptop = StateSamples.status(sample, "/laptop").stringValue().lines().toList();
         assertTrue(laptop.contains("PublicKey = " + new X25519().publicKey(file.key()).toBase64()));
         assertTrue(
                 laptop.contains(

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.store.StateSamples;
@@ -21,10 +24,12 @@ import warren.control.DeviceStatus;
 import warren.control.api.Routes;
 import warren.net.WebSocketUrl;
 
-/// An agent starts from the state that 44c7da73 wrote, and uses the files that 110ed4d3 lacks.
+/// An agent starts from an earlier release's state, and uses the files that 110ed4d3 lacks.
 @ExtendWith(FastCurves.class)
+@ParameterizedClass
+@ValueSource(strings = {"44c7da73", "542508b9"})
 final class FrozenGatewayTest {
-    private static final String SAMPLE = "44c7da73/gateway";
+    @Parameter String release;
 
     @AutoClose private Agents agents;
     private Agents.Agent agent;
@@ -35,7 +40,7 @@ final class FrozenGatewayTest {
         agent = agents.new Agent("gateway");
         Instant recorded = Instant.parse(reported("/time"));
         agent.host().setClock(Duration.between(agent.host().instant(), recorded).toSeconds());
-        StateSamples.copy(SAMPLE, directory.resolve("gateway"));
+        StateSamples.copy(gateway(), directory.resolve("gateway"));
         agent.configure("websocket = 443\n");
         agents.pass(Duration.ofSeconds(5));
     }
@@ -48,7 +53,7 @@ final class FrozenGatewayTest {
             JsonNode device = JsonMapper.shared().readTree(devices.get(i).json());
             for (String field : List.of("name", "address", "network", "publicKey", "expires")) {
                 assertEquals(
-                        StateSamples.status(SAMPLE, "/devices/" + i + "/" + field),
+                        StateSamples.status(gateway(), "/devices/" + i + "/" + field),
                         device.get(field),
                         field);
             }
@@ -63,7 +68,11 @@ final class FrozenGatewayTest {
                 WebSocketUrl.parse(agent.daemon().call(Routes.WEBSOCKET).url()).fingerprint());
     }
 
-    private static String reported(String pointer) {
-        return StateSamples.status(SAMPLE, pointer).stringValue();
+    private String reported(String pointer) {
+        return StateSamples.status(gateway(), pointer).stringValue();
+    }
+
+    private String gateway() {
+        return release + "/gateway";
     }
 }

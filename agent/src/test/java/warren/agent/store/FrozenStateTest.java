@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import warren.agent.container.Containers;
 import warren.agent.container.FakeAttacher;
+import warren.agent.container.Readiness;
 import warren.agent.migration.Migration;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.KnownNode;
@@ -36,7 +38,13 @@ final class FrozenStateTest {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @CsvSource({"4000774, true", "3e15212, false", "110ed4d3, false", "44c7da73, false"})
+    @CsvSource({
+        "4000774, true",
+        "3e15212, false",
+        "110ed4d3, false",
+        "44c7da73, false",
+        "542508b9, false"
+    })
     void loadsCompletely(String commit, boolean flat) throws IOException {
         String sample = commit + "/b";
         JsonNode status = StateSamples.status(sample, "");
@@ -125,8 +133,28 @@ final class FrozenStateTest {
     }
 
     @Test
-    void containersKeepTheirAccessRules() throws IOException {
-        Containers containers = containers(StateSamples.copy("44c7da73/gateway", directory));
+    void anEphemeralNodeKeepsItsTimeout() throws IOException {
+        SavedNode node = StateSamples.copy("542508b9/runner", directory).load();
+        assertEquals(Duration.ofHours(2), node.settings().forgetAfter());
+        assertEquals(Duration.ofHours(2), node.own().forgetAfter());
+    }
+
+    @Test
+    void containersKeepTheirReadinessAndShares() throws IOException {
+        String sample = "542508b9/runner";
+        var shop = containers(StateSamples.copy(sample, directory)).all().iterator().next();
+        assertEquals(Readiness.STARTING, shop.readiness());
+        assertEquals(
+                List.of(StateSamples.status(sample, "/shared").stringValue() + " STARTING"),
+                shop.names().availability().shares().stream()
+                        .map(it -> it.id() + " " + it.readiness())
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"44c7da73/gateway", "542508b9/gateway"})
+    void containersKeepTheirAccessRules(String sample) throws IOException {
+        Containers containers = containers(StateSamples.copy(sample, directory));
         assertEquals(
                 List.of("api admits cache, *:8080"),
                 containers.all().stream().map(it -> it.title() + " admits " + it.rule()).toList());

@@ -32,8 +32,8 @@ public final class StateSamples {
     }
 
     public static NodeFiles copy(String sample, Path target) throws IOException {
-        Files.createDirectories(target);
         for (String name : contents(path(sample)).keySet()) {
+            Files.createDirectories(target.resolve(name).getParent());
             Files.write(target.resolve(name), Files.readAllBytes(path(sample).resolve(name)));
         }
         return new NodeFiles(StateDirectory.open(target));

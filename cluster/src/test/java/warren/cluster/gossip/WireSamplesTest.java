@@ -33,7 +33,7 @@ final class WireSamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3", "44c7da73"})
+    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3", "44c7da73", "542508b9"})
     void samplesDecodeAsTheyDidForTheirWriter(String release) throws IOException {
         for (Sample sample : samples(release)) {
             assertEquals(sample.columns().get(2), sample.decode(), sample.format());
@@ -41,7 +41,7 @@ final class WireSamplesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3e15212, 11", "0.1.0, 14", "110ed4d3, 14", "44c7da73, 14"})
+    @CsvSource({"3e15212, 11", "0.1.0, 14", "110ed4d3, 14", "44c7da73, 14", "542508b9, 14"})
     void everyDatagramTypeHasASample(String release, long types) throws IOException {
         assertEquals(
                 types,
@@ -57,7 +57,8 @@ final class WireSamplesTest {
         "3e15212, , false",
         "0.1.0, 0.1.0, true",
         "110ed4d3, 0.1.0, true",
-        "44c7da73, 0.1.0, true"
+        "44c7da73, 0.1.0, true",
+        "542508b9, 0.2.0, true"
     })
     void recordsCarryVersionAndCapabilities(
             String release, @Nullable String version, boolean capable) throws IOException {
