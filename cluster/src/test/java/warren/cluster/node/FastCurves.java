@@ -14,6 +14,9 @@ import java.security.interfaces.EdECPrivateKey;
 import java.security.interfaces.XECPrivateKey;
 import java.security.spec.AlgorithmParameterSpec;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.crypto.KeyAgreementSpi;
 import javax.crypto.SecretKey;
@@ -65,8 +68,14 @@ public final class FastCurves implements BeforeAllCallback, AfterAllCallback {
         }
     }
 
+    /// Caches its results, because both ends of a pair compute the same secret, and do so again
+    /// after each restart.
     private static final class Agreement extends KeyAgreementSpi {
         private static final byte[] BASE_POINT = Arrays.copyOf(new byte[] {9}, X25519.POINT_SIZE);
+        private static final HexFormat HEX = HexFormat.of();
+        private static final int MAX_CACHED = 20_000;
+        private static final Map<String, byte[]> PUBLIC_KEYS = new ConcurrentHashMap<>();
+        private static final Map<String, byte[]> SECRETS = new ConcurrentHashMap<>();
 
         private byte[] scalar;
         private byte[] secret;
@@ -78,19 +87,42 @@ public final class FastCurves implements BeforeAllCallback, AfterAllCallback {
 
         @Override
         protected Key engineDoPhase(Key key, boolean last) throws InvalidKeyException {
+            if (PUBLIC_KEYS.size() + SECRETS.size() > MAX_CACHED) {
+                PUBLIC_KEYS.clear();
+                SECRETS.clear();
+            }
             byte[] point = raw(key);
-            secret = new byte[X25519.POINT_SIZE];
-            if (Arrays.equals(point, BASE_POINT)) {
-                X25519.scalarMultBase(scalar, 0, secret, 0);
-            } else if (!X25519.calculateAgreement(scalar, 0, point, 0, secret, 0)) {
+            byte[] own = PUBLIC_KEYS.computeIfAbsent(HEX.formatHex(scalar), _ -> publicKey());
+            secret =
+                    Arrays.equals(point, BASE_POINT)
+                            ? own
+                            : SECRETS.computeIfAbsent(pair(own, point), _ -> agree(point));
+            if (secret == null) {
                 throw new InvalidKeyException("a point of small order");
             }
             return null;
         }
 
+        private static String pair(byte[] one, byte[] other) {
+            return Arrays.compare(one, other) > 0
+                    ? pair(other, one)
+                    : HEX.formatHex(one) + HEX.formatHex(other);
+        }
+
+        private byte[] publicKey() {
+            byte[] result = new byte[X25519.POINT_SIZE];
+            X25519.scalarMultBase(scalar, 0, result, 0);
+            return result;
+        }
+
+        private byte[] agree(byte[] point) {
+            byte[] result = new byte[X25519.POINT_SIZE];
+            return X25519.calculateAgreement(scalar, 0, point, 0, result, 0) ? result : null;
+        }
+
         @Override
         protected byte[] engineGenerateSecret() {
-            return secret;
+            return secret.clone(); // The caller wipes it.
         }
 
         @Override

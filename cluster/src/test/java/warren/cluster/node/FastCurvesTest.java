@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -44,6 +45,10 @@ final class FastCurvesTest {
             results.add(identity.agreementKey());
             results.add(hex.formatHex(identity.agree(new PublicKey(noise))));
             results.add(hex.formatHex(identity.agree(new PublicKey(new byte[32]))));
+            Identity other = Identity.generate(random);
+            Arrays.fill(identity.agree(other.agreementKey()), (byte) 0);
+            results.add(hex.formatHex(other.agree(identity.agreementKey())));
+            results.add(hex.formatHex(other.agree(new PublicKey(noise))));
             byte[] signature = identity.sign(noise);
             results.add(hex.formatHex(signature));
             results.add(identity.key().verify(noise, signature));
