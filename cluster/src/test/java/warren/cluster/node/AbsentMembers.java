@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ public final class AbsentMembers {
     private final int count;
     private final String firstSubnet;
     private final long seed;
+    private final Map<ClusterId, List<NodeRecord>> signed = new HashMap<>();
     private IntPredicate isEntryPoint = _ -> false;
     private @Nullable List<NodeId> liveRelays;
 
@@ -35,6 +38,7 @@ public final class AbsentMembers {
     public AbsentMembers withIndirectPaths(IntPredicate isEntryPoint, NodeId... liveRelays) {
         this.isEntryPoint = isEntryPoint;
         this.liveRelays = List.of(liveRelays);
+        signed.clear();
         return this;
     }
 
@@ -47,6 +51,14 @@ public final class AbsentMembers {
         StateFiles.Records saved = StateFiles.parseRecords(Files.readAllBytes(file));
         List<KnownNode> nodes = new ArrayList<>(saved.nodes());
         nodes.removeIf(node -> includes(node.record()));
+        for (NodeRecord record : signed.computeIfAbsent(saved.cluster().id(), this::sign)) {
+            nodes.add(new KnownNode(record, state, 1));
+        }
+        Files.write(file, StateFiles.records(saved.cluster(), nodes));
+    }
+
+    private List<NodeRecord> sign(ClusterId cluster) {
+        List<NodeRecord> records = new ArrayList<>();
         Random random = new Random(seed);
         for (int i = 0; i < count; i++) {
             NodeContent content = content(firstSubnet, i, random);
@@ -55,15 +67,14 @@ public final class AbsentMembers {
                 url = WebSocketUrl.parse("wss://" + content.endpoints().getFirst().host());
             } else if (liveRelays != null && i % 3 == 0) {
                 List<NodeId> relays = new ArrayList<>(liveRelays);
-                relays.add(nodes.getLast().record().id());
+                relays.add(records.getLast().id());
                 content = content.withRelays(relays);
             }
-            NodeRecord record =
+            records.add(
                     NodeRecord.signWithEntryPoint(
-                            content, null, url, Identity.generate(random), saved.cluster().id());
-            nodes.add(new KnownNode(record, state, 1));
+                            content, null, url, Identity.generate(random), cluster));
         }
-        Files.write(file, StateFiles.records(saved.cluster(), nodes));
+        return records;
     }
 
     /// The content of the record of member `i`.
