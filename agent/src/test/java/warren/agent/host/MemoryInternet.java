@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,9 +14,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.simulation.WireGuardModel;
+import warren.cluster.simulation.WireGuardModel.Crossing;
+import warren.cluster.simulation.WireGuardModel.Message;
+import warren.cluster.simulation.WireGuardModel.Type;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
-import warren.net.PeerState;
+import warren.net.PeerConfig;
 import warren.net.PublicKey;
 import warren.tunnel.relay.RelayOptions;
 import warren.websocket.Loopback;
@@ -26,14 +29,10 @@ import warren.websocket.Settings;
 /// Replaces the LAN of a [MemoryNetwork] with NATs, relays and WebSocket connections. Relays and
 /// connections follow the files that the agents write for those processes, and start at once.
 ///
-/// As in WireGuard, packets wait for a handshake, which is repeated every 5 s, and a session that
-/// stays unanswered for 15 s is replaced. Handshakes take no time, so they never cross.
+/// Each peer of a machine's tunnel is a [WireGuardModel].
 public final class MemoryInternet {
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final int HANDSHAKE_ATTEMPTS = 18;
     private static final int FIRST_NAT_PORT = 40_000;
-    private static final int HEADERS = 32;
 
     /// How a machine is connected.
     public enum Uplink {
@@ -50,29 +49,24 @@ public final class MemoryInternet {
 
     private record Pair(MemoryHost from, PublicKey to) {}
 
-    private static final class Session {
-        private final List<Runnable> staged = new ArrayList<>();
-        private long repeatNanos;
-        private @Nullable Instant unansweredSince;
-    }
-
     private final MemoryNetwork network;
     private final Map<MemoryHost, Site> sites = new LinkedHashMap<>();
-    private final Map<Pair, Session> sessions = new HashMap<>();
+    private final Map<Pair, Link> links = new HashMap<>();
 
     MemoryInternet(MemoryNetwork network) {
         this.network = network;
     }
 
+    /// Call it before the machine joins a cluster, and again to change its uplink.
     public void connect(MemoryHost host, Uplink uplink) {
         IpAddress nat = IpAddress.parse("198.51.100." + (1 + sites.size()));
         IpAddress outside = uplink == Uplink.PUBLIC ? host.address() : nat;
         sites.put(host, new Site(uplink, outside, new ArrayList<>()));
-        host.tunnel().onChange(() -> later(DELAY_NANOS, () -> sendFirstKeepalives(host)));
+        host.tunnel().onPeerChange(change -> configure(host, change));
     }
 
     private void later(long nanos, Runnable action) {
-        network.time().at(network.time().now() + nanos, action);
+        network.time().at(now() + nanos, action);
     }
 
     boolean passesTcp(MemoryHost from, MemoryHost to, boolean https) {
@@ -169,90 +163,101 @@ public final class MemoryInternet {
     }
 
     /// Where a WireGuard message reaches the peer, possibly through a relay; null if it is lost.
-    private @Nullable Arrival transmit(MemoryHost from, PublicKey peer, @Nullable Endpoint to) {
-        Arrival at = to == null ? null : deliver(from, false, to);
+    private @Nullable Arrival route(
+            MemoryHost from, PublicKey sender, PublicKey peer, Endpoint to) {
+        Arrival at = deliver(from, false, to);
         if (at != null && at.atRelay) {
             Endpoint next = registration(at.host, peer);
-            boolean listed = at.source.equals(registration(at.host, from.tunnel().publicKey()));
+            boolean listed = at.source.equals(registration(at.host, sender));
             at = listed && next != null ? deliver(at.host, true, next) : null;
         }
         return at != null && peer.equals(at.host.tunnel().publicKey()) ? at : null;
     }
 
-    private Session session(MemoryHost from, PublicKey peer) {
-        return sessions.computeIfAbsent(new Pair(from, peer), _ -> new Session());
-    }
-
     /// See [MemoryNetwork#carry].
     void carry(MemoryHost from, IpAddress to, int bytes, Consumer<MemoryHost> arrival) {
         PublicKey peer = from.tunnel().route(to);
-        if (peer == null) {
-            return;
-        }
-        Session session = session(from, peer);
-        Instant now = network.instant();
-        Instant handshake = from.tunnel().lastHandshake(peer);
-        if (handshake == null || handshake.plusSeconds(120).isBefore(now)) {
-            session.staged.add(() -> carry(from, to, bytes, arrival));
-            initiate(from, peer, HANDSHAKE_ATTEMPTS);
-            return;
-        }
-        from.tunnel().count(peer, 0, bytes + HEADERS);
-        PublicKey sender = from.tunnel().publicKey();
-        Arrival at = transmit(from, peer, from.tunnel().endpoint(peer));
-        if (at != null && handshake.equals(at.host.tunnel().lastHandshake(sender))) {
-            session.unansweredSince = null;
-            at.host.tunnel().roam(sender, at.source, handshake);
-            at.host.tunnel().count(sender, bytes + HEADERS, 0);
-            later(DELAY_NANOS, () -> arrival.accept(at.host));
-        } else if (session.unansweredSince == null) {
-            session.unansweredSince = now;
-        } else if (session.unansweredSince.plusSeconds(15).isBefore(now)) {
-            initiate(from, peer, HANDSHAKE_ATTEMPTS);
+        if (peer != null) {
+            Link link = links.get(new Pair(from, peer));
+            link.model.send(
+                    bytes + WireGuardModel.OVERHEAD, () -> deliverPacket(peer, arrival), now());
         }
     }
 
-    private void sendFirstKeepalives(MemoryHost from) {
-        for (MemoryHost other : sites.keySet()) {
-            PeerState peer = from.tunnel().peer(other.tunnel().publicKey());
-            if (peer != null && peer.persistentKeepalive() > 0 && peer.lastHandshake() == null) {
-                initiate(from, peer.publicKey(), HANDSHAKE_ATTEMPTS);
+    /// The agent gets the packet in an event of its own, after the tunnel has counted it.
+    private void deliverPacket(PublicKey receiver, Consumer<MemoryHost> arrival) {
+        for (MemoryHost host : sites.keySet()) {
+            if (receiver.equals(host.tunnel().publicKey())) {
+                later(0, () -> arrival.accept(host));
             }
         }
     }
 
-    private void initiate(MemoryHost from, PublicKey peer, int attempts) {
-        Session session = session(from, peer);
-        PeerState state = from.tunnel().peer(peer);
-        if (state == null || (state.txBytes() > 0 && network.time().now() < session.repeatNanos)) {
+    boolean hasSession(MemoryHost from, PublicKey peer) {
+        Link link = links.get(new Pair(from, peer));
+        return link != null && link.model.hasSession(now());
+    }
+
+    private void configure(MemoryHost host, PeerConfig change) {
+        Pair pair = new Pair(host, change.publicKey());
+        Link link = links.computeIfAbsent(pair, _ -> new Link(host, change.publicKey()));
+        if (change.remove()) {
+            links.remove(pair).model.close();
             return;
         }
-        session.repeatNanos = network.time().now() + REPEAT_NANOS;
-        from.tunnel().send(peer);
-        PublicKey sender = from.tunnel().publicKey();
-        Arrival there = transmit(from, peer, state.endpoint());
-        Arrival back = there == null ? null : transmit(there.host, sender, there.source);
-        if (back != null && from.tunnel().agreesWith(there.host.tunnel())) {
-            establish(there, sender);
-            establish(back, peer);
-        } else if (attempts > 1) {
-            later(
-                    REPEAT_NANOS,
-                    () -> {
-                        if (from.tunnel().lastHandshake(peer) == null
-                                || session.unansweredSince != null) {
-                            initiate(from, peer, attempts - 1);
-                        }
-                    });
+        if (change.endpoint() != null) {
+            link.model.setEndpoint(change.endpoint(), now());
+        }
+        if (change.persistentKeepalive() != null) {
+            link.model.setPersistentKeepalive(change.persistentKeepalive(), now());
         }
     }
 
-    private void establish(Arrival at, PublicKey peer) {
-        at.host.tunnel().roam(peer, at.source, network.instant());
-        at.host.tunnel().count(peer, HEADERS, 0);
-        Session session = session(at.host, peer);
-        session.unansweredSince = null;
-        session.staged.forEach(packet -> later(DELAY_NANOS, packet));
-        session.staged.clear();
+    private long now() {
+        return network.time().now();
+    }
+
+    /// Connects the model of one peer to the network, and to the state that the agent reads.
+    private final class Link implements WireGuardModel.Host<Endpoint> {
+        private final MemoryHost host;
+        private final PublicKey peer;
+        private final WireGuardModel<Endpoint> model =
+                new WireGuardModel<>(Crossing.BOTH_COMPLETE, network.random(), this);
+
+        Link(MemoryHost host, PublicKey peer) {
+            this.host = host;
+            this.peer = peer;
+        }
+
+        @Override
+        public void transmit(Endpoint to, Message message) {
+            host.tunnel().count(peer, 0, message.size());
+            PublicKey sender = host.tunnel().publicKey();
+            later(
+                    DELAY_NANOS,
+                    () -> {
+                        Arrival at = route(host, sender, peer, to);
+                        Link back = at == null ? null : links.get(new Pair(at.host, sender));
+                        if (back != null) {
+                            back.receive(host, at.source, message);
+                        }
+                    });
+        }
+
+        private void receive(MemoryHost sender, Endpoint source, Message message) {
+            // A wrong preshared key is noticed only in the response.
+            boolean authentic =
+                    message.type() != Type.RESPONSE || host.tunnel().agreesWith(sender.tunnel());
+            if (authentic && model.receive(source, message, now())) {
+                host.tunnel().count(peer, message.size(), 0);
+                host.tunnel()
+                        .roam(peer, model.endpoint(), model.lastHandshake(MemoryNetwork.START));
+            }
+        }
+
+        @Override
+        public void wakeAt(long nanos) {
+            network.time().at(nanos, () -> model.onTimer(now()));
+        }
     }
 }

@@ -26,7 +26,7 @@ import warren.tunnel.relay.RelayOptions;
 /// the devices at both ends have the right peers, keys, allowed IPs and endpoints.
 public final class MemoryNetwork {
     private static final IpPrefix LAN = IpPrefix.parse("192.168.0.0/16");
-    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     /// The age at which a session is renewed: whitepaper section 6.1.
     private static final Duration REKEY_AFTER = Duration.ofMinutes(2);
@@ -222,8 +222,11 @@ public final class MemoryNetwork {
         return target;
     }
 
-    /// Whether the two machines have a session. Starts or renews it if necessary.
+    /// Whether the two machines have a session. On the LAN, starts or renews it at once.
     private boolean haveSession(MemoryHost from, MemoryHost to) {
+        if (internet != null) {
+            return internet.hasSession(from, key(to)) && internet.hasSession(to, key(from));
+        }
         Instant mine = from.tunnel().lastHandshake(key(to));
         Instant theirs = to.tunnel().lastHandshake(key(from));
         boolean young =

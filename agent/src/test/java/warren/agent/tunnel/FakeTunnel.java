@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.FakeKernel;
@@ -78,6 +79,7 @@ public final class FakeTunnel implements Tunnel {
     private boolean broken;
     private int changes;
     private Runnable onChange = () -> {};
+    private Consumer<PeerConfig> onPeerChange = _ -> {};
     private @Nullable FakeTunnel devices;
 
     public FakeTunnel() {
@@ -113,6 +115,11 @@ public final class FakeTunnel implements Tunnel {
 
     public void onChange(Runnable action) {
         onChange = action;
+    }
+
+    /// Reports each addition, change and removal of a peer after it has been applied.
+    public void onPeerChange(Consumer<PeerConfig> action) {
+        onPeerChange = action;
     }
 
     public int changes() {
@@ -204,16 +211,21 @@ public final class FakeTunnel implements Tunnel {
             listenPort = change.listenPort();
         }
         if (change.replacePeers()) {
-            peers.clear();
+            removePeers();
         }
         change.peers().forEach(this::apply);
         found.clear();
         onChange.run();
     }
 
+    private void removePeers() {
+        List.copyOf(peers.keySet()).forEach(key -> apply(PeerConfig.removal(key)));
+    }
+
     private void apply(PeerConfig change) {
         if (change.remove()) {
             peers.remove(change.publicKey());
+            onPeerChange.accept(change);
             return;
         }
         if (change.updateOnly() && !peers.containsKey(change.publicKey())) {
@@ -237,6 +249,7 @@ public final class FakeTunnel implements Tunnel {
         if (change.persistentKeepalive() != null) {
             peer.persistentKeepalive = change.persistentKeepalive();
         }
+        onPeerChange.accept(change);
     }
 
     /// The peer that a packet to this address goes to; null if there is none.
@@ -256,11 +269,6 @@ public final class FakeTunnel implements Tunnel {
             }
         }
         return best;
-    }
-
-    public @Nullable PeerState peer(@Nullable PublicKey key) {
-        Peer known = peers.get(key);
-        return known == null ? null : known.state();
     }
 
     public @Nullable Endpoint endpoint(PublicKey peer) {
@@ -286,7 +294,7 @@ public final class FakeTunnel implements Tunnel {
     }
 
     /// As if an authenticated packet of the peer had come from there.
-    public void roam(PublicKey peer, Endpoint endpoint, Instant handshake) {
+    public void roam(PublicKey peer, Endpoint endpoint, @Nullable Instant handshake) {
         Peer known = peers.get(peer);
         if (known != null) {
             known.endpoint = endpoint;
@@ -314,7 +322,7 @@ public final class FakeTunnel implements Tunnel {
             kernel.removeLink(name);
         }
         running = false;
-        peers.clear();
+        removePeers();
         found.clear();
         privateKey = null;
         publicKey = null;
