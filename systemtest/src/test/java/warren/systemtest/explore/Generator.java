@@ -38,6 +38,9 @@ final class Generator {
     }
 
     private static Step adapt(Step step, Release tested) {
+        if (tested.hasEphemeralNodes()) {
+            return step.without("release");
+        }
         Step uniform = step.without("release").without("forget-after").without("until");
         return tested.hasExtensions() ? uniform : uniform.without("websocket").without("allow");
     }

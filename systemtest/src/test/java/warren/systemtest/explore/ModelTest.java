@@ -72,6 +72,14 @@ final class ModelTest {
     }
 
     @Test
+    void aRecentReleaseIsNotExcusedButCanBeUpgraded() {
+        String recent = "public release=542508b9";
+        assertTrue(connects(ENTRY, recent, "public", "inject birch drop-wireguard"));
+        assertTrue(connects("", recent, "public", "inject birch freeze-tunnel"));
+        assertTrue(connects("", recent, "public", "upgrade birch"));
+    }
+
+    @Test
     void trafficOutlivesAnAgentUntilSomethingChanges() {
         assertTrue(connects("", "public", "public", "inject birch kill-agent"));
         assertFalse(connects("", "public", "public", "inject birch kill-agent; rotate-key cedar"));

@@ -61,7 +61,7 @@ record Preconditions(World world) {
             case ROTATE_KEY -> world.nodes().stream().allMatch(it -> it.release().rotatesKeys());
             // A node that misses more than three rotations is locked out by design.
             case ROTATE_SECRET -> count(Step.Verb.ROTATE_SECRET) < 3;
-            case UPGRADE -> world.isOlder(node.name());
+            case UPGRADE -> !node.release().equals(world.tested());
             case SET -> step.options().size() == 1 && permitSetting(node, step);
             case EVICT ->
                     isSettled()

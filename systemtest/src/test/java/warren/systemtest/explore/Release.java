@@ -8,7 +8,7 @@ record Release(String name) {
     static final Release CURRENT = new Release("current");
 
     /// The releases that share a cluster with this build, oldest first.
-    static final List<String> EARLIER = List.of("3e15212", "110ed4d3", "44c7da73");
+    static final List<String> EARLIER = List.of("3e15212", "110ed4d3", "44c7da73", "542508b9");
 
     Release {
         if (!name.equals("current") && !EARLIER.contains(name)) {
@@ -26,6 +26,11 @@ record Release(String name) {
     }
 
     boolean hasEphemeralNodes() {
+        return isAfter("44c7da73");
+    }
+
+    /// Whether a mixed cluster holds the release to the same rules as the build under test.
+    boolean meetsAllRules() {
         return isAfter("44c7da73");
     }
 

@@ -144,8 +144,10 @@ final class World {
         return nodes.values().stream().anyMatch(Node::isEphemeral);
     }
 
+    /// Whether the exceptions for older releases apply to a node.
     boolean isOlder(String node) {
-        return !node(node).release().equals(tested);
+        Release release = node(node).release();
+        return !release.equals(tested) && !release.meetsAllRules();
     }
 
     boolean isEvicted(String node) {
