@@ -128,8 +128,36 @@ record Blame(World world) {
                 && (noOtherFault || absent.isPresent());
     }
 
-    /// Whether a finding names an active fault, or the node that has it.
+    /// The exception under which a finding is accepted, if it needs one.
+    Optional<Exemption> exemption(String reporter, Finding finding) {
+        String host = Objects.requireNonNullElse(finding.node(), reporter);
+        if (!world.exists(host)
+                || !justifies(reporter, finding)
+                || world.faults().stream().anyMatch(it -> describes(host, finding, it))) {
+            return Optional.empty();
+        }
+        if (world.isOlder(host) && !holdsWithoutFault(host, finding)) {
+            return Optional.of(Exemption.OLDER_REPORTS).filter(_ -> !world.isFaultless());
+        }
+        return switch (finding.code()) {
+            case "process-frozen" -> Optional.of(Exemption.FROZEN_ADVISORY);
+            case "rule-incomplete" -> Optional.of(Exemption.CLIENT_UNCONFIRMED);
+            case "websocket-failed" -> Optional.of(Exemption.ENTRY_WITHOUT_RELAY);
+            case "tunnel-filtered" -> Optional.of(Exemption.OLDER_TUNNEL);
+            default -> Optional.empty();
+        };
+    }
+
+    static boolean hasUnknownCause(Finding finding) {
+        return finding.cause().contains("cause is unknown");
+    }
+
+    /// Whether a finding names an active fault, or the node that has it. One that calls the cause
+    /// unknown explains nothing, whichever node it names.
     boolean locates(String reporter, Finding finding) {
+        if (hasUnknownCause(finding)) {
+            return false;
+        }
         String host = Objects.requireNonNullElse(finding.node(), reporter);
         return world.faults().stream()
                 .anyMatch(

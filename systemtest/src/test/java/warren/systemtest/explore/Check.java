@@ -32,6 +32,7 @@ final class Check {
     private final Map<Flow, Timeline> timelines = new LinkedHashMap<>();
     private final PeerHistory peers = new PeerHistory();
     private final MemberJudge members;
+    private final Exemptions exemptions;
 
     /// When `status` was last judged, for each node and each of its dead ephemeral peers.
     private final Map<List<String>, Integer> statusTimes = new HashMap<>();
@@ -45,6 +46,7 @@ final class Check {
         this.world = world;
         deadlines = new Deadlines(world, slack);
         policy = new Policy(world);
+        exemptions = new Exemptions(world);
         members = new MemberJudge(world, deadlines, step.options().containsKey("until"));
         int watch = Integer.parseInt(step.option("watch", "8"));
         for (Flow pair : world.pairs()) {
@@ -60,12 +62,12 @@ final class Check {
                                                     new Connectivity(world).supports(flow),
                                                     deadlines.traffic(flow),
                                                     watch,
-                                                    deadlines.isFaultDelayed())));
+                                                    deadlines.horizon(flow))));
         }
     }
 
     /// @param known whether the scenario has already failed in the same way
-    List<Violation> run(Consumer<String> journal, Predicate<Violation> known) {
+    List<Violation> run(Consumer<String> journal, Predicate<Violation> known, Tally tally) {
         List<CompletableFuture<Void>> senders = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
@@ -90,6 +92,8 @@ final class Check {
         timelines.forEach((flow, timeline) -> journal.accept("  " + flow + ": " + timeline));
         journal.accept("  " + peers);
         journal.accept("  " + members);
+        journal.accept("  exceptions " + exemptions.list().stream().map(Labels::of).toList());
+        tally.addCheck(timelines.size(), exemptions);
         return Stream.of(
                         timelines.values().stream().flatMap(it -> it.verdict().stream()).toList(),
                         peers.verdict(),
@@ -199,7 +203,8 @@ final class Check {
             List<Timeline.Attempt> traffic =
                     timelines.values().stream().flatMap(it -> it.settled().stream()).toList();
             List<Violation> found =
-                    ReportJudge.judge(world, new AgentReports(testbed), traffic).stream()
+                    ReportJudge.judge(world, new AgentReports(testbed), traffic, exemptions)
+                            .stream()
                             .filter(known.negate())
                             .toList();
             if (found.isEmpty() || due) {

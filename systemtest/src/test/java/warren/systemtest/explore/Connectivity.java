@@ -2,10 +2,27 @@
 package warren.systemtest.explore;
 
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Decides which traffic has a supported path. Traffic without one may still pass, for example
 /// through a hole that was punched before the relay failed.
-record Connectivity(World world) {
+///
+/// @param granted the exceptions that may deny a pair its path
+record Connectivity(World world, Set<Exemption> granted) {
+    /// The exceptions without a time limit.
+    private static final Set<Exemption> UNLIMITED =
+            Set.of(
+                    Exemption.CONTAINER_DAMAGED,
+                    Exemption.AGENT_STOPPED,
+                    Exemption.NAT_WITHOUT_RELAY,
+                    Exemption.RELAY_PORT_CLOSED,
+                    Exemption.DEVICE_FILTERED,
+                    Exemption.OLDER_FROZEN,
+                    Exemption.OLDER_MISLED);
+
     /// An underlay that passes IP packets of this size must carry the tunnel.
     private static final int USEFUL_SIZE = 1280;
 
@@ -21,10 +38,59 @@ record Connectivity(World world) {
         HTTPS
     }
 
+    Connectivity(World world) {
+        this(world, UNLIMITED);
+    }
+
     boolean supports(Flow flow) {
-        return isAttached(flow.from())
-                && isAttached(flow.to())
+        return flow.ends().stream().noneMatch(this::isExcused)
                 && connects(flow.from().node(), flow.to().node());
+    }
+
+    /// The exceptions because of which an unsupported flow need not pass. Empty if it would have no
+    /// path without them either.
+    List<Exemption> exemptions(Flow flow) {
+        if (!granting(_ -> false).supports(flow)) {
+            return List.of();
+        }
+        return granted.stream()
+                .filter(
+                        one ->
+                                !granting(one::equals).supports(flow)
+                                        || granting(it -> it != one && granted.contains(it))
+                                                .supports(flow))
+                .toList();
+    }
+
+    /// Whether a flow's only path opens when a session with an entry point ends.
+    boolean awaitsRelaySession(Flow flow) {
+        return supports(flow)
+                && !granting(it -> it == Exemption.RELAY_SESSION || granted.contains(it))
+                        .supports(flow);
+    }
+
+    private Connectivity granting(Predicate<Exemption> which) {
+        return new Connectivity(
+                world, Stream.of(Exemption.values()).filter(which).collect(Collectors.toSet()));
+    }
+
+    private boolean isExcused(Workload end) {
+        if (!end.isDevice()) {
+            return !isAttached(end) && granted.contains(Exemption.CONTAINER_DAMAGED);
+        }
+        return !isAttached(end)
+                && (granted.contains(Exemption.DEVICE_FILTERED)
+                        || world.has(
+                                end.node(), FaultKind.TAKE_DEVICE_PORT, FaultKind.UPLINK_DOWN));
+    }
+
+    /// Whether a flow needs neither a relay nor WebSocket.
+    boolean isDirect(Flow flow) {
+        return flow.nodes().size() == 1
+                || udp(
+                        world.node(flow.from().node()),
+                        world.node(flow.to().node()),
+                        Service.TUNNEL);
     }
 
     /// Whether the path between a workload and its own node is intact.
@@ -55,8 +121,7 @@ record Connectivity(World world) {
     /// Whether a filter at one end, or at a possible relay, drops tunnel packets of IPv6's smallest
     /// MTU. IPv4 can use less.
     boolean isTooSmallForIpv6(Flow flow) {
-        boolean direct =
-                udp(world.node(flow.from().node()), world.node(flow.to().node()), Service.TUNNEL);
+        boolean direct = isDirect(flow);
         return !flow.from().node().equals(flow.to().node())
                 && world.faults().stream()
                         .filter(it -> it.injects(FaultKind.DROP_LARGE))
@@ -82,12 +147,16 @@ record Connectivity(World world) {
             return false;
         }
         boolean needsRelay = !udp(one, other, Service.TUNNEL);
-        return needsRelay && world.faults().stream().anyMatch(it -> it.fault().deceivesProbes());
+        return needsRelay
+                && granted.contains(Exemption.OLDER_MISLED)
+                && world.faults().stream().anyMatch(it -> it.fault().deceivesProbes());
     }
 
     private boolean works(Node node) {
         // Traffic outlives an agent only while nothing else changes.
-        return (world.agentRuns(node.name()) || world.recent().size() == 1)
+        return (world.agentRuns(node.name())
+                        || world.recent().size() == 1
+                        || !granted.contains(Exemption.AGENT_STOPPED))
                 && !world.isEvicted(node.name())
                 && !staysFrozen(node, FaultKind.FREEZE_TUNNEL)
                 && !world.has(node.name(), FaultKind.POWER_OFF, FaultKind.TAKE_TUNNEL_PORT);
@@ -95,7 +164,9 @@ record Connectivity(World world) {
 
     /// An agent replaces a frozen process, but the agent of an earlier release does not.
     private boolean staysFrozen(Node node, FaultKind freeze) {
-        return world.isOlder(node.name()) && world.has(node.name(), freeze);
+        return granted.contains(Exemption.OLDER_FROZEN)
+                && world.isOlder(node.name())
+                && world.has(node.name(), freeze);
     }
 
     private boolean relays(Node relay, Node one, Node other) {
@@ -113,10 +184,16 @@ record Connectivity(World world) {
     /// A node uses WebSocket only towards an entry point that it cannot reach by UDP. Behind a
     /// filter that drops only handshakes, the node keeps using UDP until that session ends.
     private boolean reachesRelay(Node client, Node relay) {
-        boolean keepsSession = !endsSessions(client) && !endsSessions(relay);
-        return udp(client, relay, keepsSession ? Service.SESSION : Service.TUNNEL)
-                ? udp(client, relay, Service.RELAY)
-                : webSocket(client, relay);
+        if (udp(client, relay, Service.TUNNEL)) {
+            return udp(client, relay, Service.RELAY)
+                    || (!granted.contains(Exemption.RELAY_PORT_CLOSED) && webSocket(client, relay));
+        }
+        boolean keepsSession =
+                granted.contains(Exemption.RELAY_SESSION)
+                        && !endsSessions(client)
+                        && !endsSessions(relay)
+                        && udp(client, relay, Service.SESSION);
+        return !keepsSession && webSocket(client, relay);
     }
 
     private boolean endsSessions(Node node) {
@@ -132,7 +209,9 @@ record Connectivity(World world) {
     private boolean udp(Node one, Node other, Service service) {
         return one.usesUdp()
                 && other.usesUdp()
-                && (one.isPublic() || other.isPublic())
+                && (one.isPublic()
+                        || other.isPublic()
+                        || !granted.contains(Exemption.NAT_WITHOUT_RELAY))
                 && isOpen(one, other, service);
     }
 

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest.explore;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 /// How many seconds Warren has to react. `docs/explore.md` gives the reason for each exception.
 ///
-/// @param slack seconds added to every limit, for an overloaded machine
+/// @param slack seconds added to every limit above zero, for an overloaded machine
 record Deadlines(World world, int slack) {
     private static final int STANDARD = 30;
     private static final int CONTAINER_SCAN = 60;
@@ -15,7 +19,29 @@ record Deadlines(World world, int slack) {
     private static final int GOSSIP = 15;
 
     int traffic(Flow flow) {
-        return new Expiry(world).forbidsInterruption(flow) ? slack : recovery(flow);
+        return new Expiry(world).forbidsInterruption(flow) && !hasOlderEnd(flow)
+                ? 0
+                : recovery(flow);
+    }
+
+    /// The exceptions that give a supported flow more time.
+    List<Exemption> exemptions(Flow flow) {
+        List<Exemption> found = new ArrayList<>();
+        if (hasOlderEnd(flow) && new Expiry(world).forbidsInterruption(flow)) {
+            found.add(Exemption.OLDER_INTERRUPTED);
+        }
+        if (hasOlderEnd(flow) && missedRotation()) {
+            found.add(Exemption.OLDER_ROTATION);
+        }
+        if (flow.ends().stream().anyMatch(this::awaitsScan)) {
+            found.add(Exemption.CONTAINER_SCAN);
+        }
+        if (new Connectivity(world).awaitsRelaySession(flow)) {
+            found.add(Exemption.RELAY_SESSION);
+        } else if (horizon(flow) > 0) {
+            found.add(Exemption.SESSION_LASTS);
+        }
+        return found;
     }
 
     /// The time until every pair with a supported path must work.
@@ -39,27 +65,54 @@ record Deadlines(World world, int slack) {
     }
 
     private int recovery(Flow flow) {
-        int extra = 0;
-        if (flow.nodes().stream().anyMatch(world::isOlder) && missedRotation()) {
-            extra = SESSION_LIFETIME;
-        } else if (flow.ends().stream().anyMatch(this::awaitsScan)) {
-            extra = CONTAINER_SCAN;
-        }
-        return STANDARD + extra + slack;
+        return slack + exemptions(flow).stream().mapToInt(Deadlines::limit).max().orElse(STANDARD);
+    }
+
+    private static int limit(Exemption exemption) {
+        return switch (exemption) {
+            case OLDER_ROTATION -> SESSION_LIFETIME + STANDARD;
+            case RELAY_SESSION -> SESSION_LIFETIME;
+            case CONTAINER_SCAN -> CONTAINER_SCAN + STANDARD;
+            default -> STANDARD;
+        };
     }
 
     /// A filter that drops only handshakes has no effect until a session expires.
-    boolean isFaultDelayed() {
-        return world.faults().stream().anyMatch(it -> it.injects(FaultKind.DROP_HANDSHAKES));
+    ///
+    /// @return the time by which such a filter has acted on the flow and Warren must have reacted,
+    ///     or 0 if none can affect the flow
+    int horizon(Flow flow) {
+        boolean direct = new Connectivity(world).isDirect(flow);
+        List<String> gateways =
+                flow.ends().stream().filter(Workload::isDevice).map(Workload::node).toList();
+        boolean affected =
+                world.faults().stream()
+                        .filter(it -> it.injects(FaultKind.DROP_HANDSHAKES))
+                        .anyMatch(it -> !direct || gateways.contains(it.node()));
+        return affected ? SESSION_LIFETIME + STANDARD + slack : 0;
     }
 
     /// The time until `status`, `why` and `doctor` must describe the present state.
     int reports() {
-        int traffic = recovery();
+        int traffic = world.pairs().stream().mapToInt(this::horizon).reduce(recovery(), Math::max);
+        return traffic
+                + reportExemption()
+                        .map(it -> it == Exemption.MTU_GROWTH ? MTU_SEARCH : STATUS_CACHE)
+                        .orElse(0);
+    }
+
+    /// The exception that gives reports more time than traffic.
+    Optional<Exemption> reportExemption() {
         if (mtuHasGrown()) {
-            return traffic + MTU_SEARCH;
+            return Optional.of(Exemption.MTU_GROWTH);
         }
-        return traffic + (world.recently(Step.Verb.NODE) ? 0 : STATUS_CACHE);
+        return world.recently(Step.Verb.NODE)
+                ? Optional.empty()
+                : Optional.of(Exemption.STATUS_CACHE);
+    }
+
+    private boolean hasOlderEnd(Flow flow) {
+        return flow.nodes().stream().anyMatch(world::isOlder);
     }
 
     private boolean mtuHasGrown() {

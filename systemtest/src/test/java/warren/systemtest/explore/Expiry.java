@@ -32,6 +32,15 @@ record Expiry(World world) {
                 : Listing.UNSPECIFIED;
     }
 
+    /// Whether a node is ephemeral, and some member may either list it or not.
+    boolean isLeftOpen(String node) {
+        return world.node(node).isEphemeral()
+                && !world.isEvicted(node)
+                && peersOf(node)
+                        .filter(world::agentRuns)
+                        .anyMatch(it -> listing(it, node) == Listing.UNSPECIFIED);
+    }
+
     /// Whether a node is ephemeral and its agent cannot answer any member. `status` on the other
     /// nodes must not report that.
     boolean isAbsent(String node) {
@@ -57,7 +66,7 @@ record Expiry(World world) {
     /// the agent of an ephemeral node, or has brought back a third node that was cut off.
     boolean forbidsInterruption(Flow flow) {
         List<Step> recent = world.recent();
-        if (recent.isEmpty() || flow.nodes().stream().anyMatch(world::isOlder)) {
+        if (recent.isEmpty()) {
             return false;
         }
         Step first = recent.getFirst();

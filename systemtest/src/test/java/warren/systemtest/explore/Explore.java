@@ -22,6 +22,7 @@ public final class Explore {
     private final Options options;
     private final Consumer<String> out;
     private final List<List<Step>> replays;
+    private final Tally tally = new Tally();
     private final long start = System.nanoTime();
     private final AtomicLong next = new AtomicLong();
     private final AtomicInteger passed = new AtomicInteger();
@@ -75,6 +76,7 @@ public final class Explore {
                     .forEach(CompletableFuture::join);
         }
         if (!options.print()) {
+            out.accept(tally.toString());
             out.accept(passed + " passed, " + failed + " failed");
         }
         return failed.get() == 0;
@@ -110,7 +112,7 @@ public final class Explore {
                                         .formatted(
                                                 name.replace(' ', '-'), System.currentTimeMillis()))
                         .normalize();
-        List<Runner.Failure> failures = new Runner(options, name, directory).run(steps);
+        List<Runner.Failure> failures = new Runner(options, name, directory, tally).run(steps);
         (failures.isEmpty() ? passed : failed).incrementAndGet();
         StringBuilder report =
                 new StringBuilder(
@@ -142,7 +144,7 @@ public final class Explore {
                         failure.steps(),
                         REDUCTION_RUNS,
                         steps ->
-                                new Runner(options, name, null)
+                                new Runner(options, name, null, new Tally())
                                         .run(steps).stream()
                                                 .anyMatch(
                                                         it ->

@@ -96,7 +96,7 @@ final class JudgesTest {
     /// @param results one attempt every 10 s, `+` if it passed; the last one must complete the
     /// check
     private static String traffic(boolean required, String results) {
-        return traffic(new Timeline(required, 30, 20, false), results);
+        return traffic(new Timeline(required, 30, 20, 0), results);
     }
 
     private static String traffic(Timeline timeline, String results) {
@@ -116,9 +116,38 @@ final class JudgesTest {
 
     @Test
     void theLimitOfADelayedFaultCountsFromTheFirstFailure() {
-        assertEquals("", traffic(new Timeline(true, 30, 20, true), "++---+++"));
-        assertEquals("unstable", traffic(new Timeline(true, 30, 20, true), "++----+++"));
+        assertEquals("", traffic(new Timeline(true, 30, 20, 60), "++---+++"));
+        assertEquals("unstable", traffic(new Timeline(true, 30, 20, 60), "++----+++"));
         assertEquals("unstable", traffic(true, "++---+++"));
+    }
+
+    @Test
+    void aDelayedFaultIsWatchedUntilItsHorizon() {
+        assertEquals("", traffic(new Timeline(true, 30, 20, 90), "++++++++++"));
+        assertEquals("", traffic(new Timeline(false, 30, 20, 90), "+++++++---"));
+        assertEquals("", traffic(new Timeline(true, 30, 20, 90), "--++++---+++"));
+        assertEquals("late", traffic(new Timeline(true, 30, 20, 90), "----++++++"));
+        assertEquals("unstable", traffic(new Timeline(true, 30, 20, 90), "+++-+++-+++"));
+        assertEquals("unstable", traffic(new Timeline(true, 30, 20, 90), "++++++++--+++"));
+    }
+
+    @Test
+    void anUnknownCauseIsNoExplanation() {
+        List<Finding> unknown =
+                finding("peer-unreachable", "birch has not answered, and the cause is unknown");
+        assertEquals(
+                "unexplained/unknown-cause", reports("inject birch power-off", unknown, unknown));
+    }
+
+    @Test
+    void anExcusedFindingCountsOnceInACheck() {
+        World world = Worlds.lan("inject alder freeze-relay; repair alder freeze-relay");
+        Reports reports = new Canned(finding("process-frozen", "it was stopped"), List.of());
+        Exemptions exemptions = new Exemptions(world);
+        for (int round = 0; round < 2; round++) {
+            assertEquals(List.of(), ReportJudge.judge(world, reports, List.of(), exemptions));
+        }
+        assertEquals(List.of(Exemption.STATUS_CACHE, Exemption.FROZEN_ADVISORY), exemptions.list());
     }
 
     @Test

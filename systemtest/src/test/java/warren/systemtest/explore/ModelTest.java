@@ -57,8 +57,26 @@ final class ModelTest {
     @Test
     void aSessionWithTheEntryPointDelaysTheWayAroundAHandshakeFilter() {
         String filter = "inject birch drop-handshakes";
-        assertFalse(connects(ENTRY, "public", "https-only", filter));
-        assertTrue(connects(ENTRY, "public", "https-only", filter + "; reboot birch"));
+        World world = Worlds.cluster(ENTRY, "public", "https-only", filter);
+        assertTrue(new Connectivity(world).connects("birch", "cedar"));
+        assertEquals(180, limit(world, "b", "c"));
+        assertEquals(30, limit(world, "a", "b"));
+        assertEquals(30, limit(world.after(Step.parse("reboot birch")), "b", "c"));
+    }
+
+    @Test
+    void aCheckOutlastsTheSessionsBehindAHandshakeFilter() {
+        World world = Worlds.lan("inject birch drop-handshakes");
+        Deadlines deadlines = new Deadlines(world, 0);
+        assertEquals(210, deadlines.horizon(Worlds.flow(world, "a", "b")));
+        assertEquals(0, deadlines.horizon(Worlds.flow(world, "a", "c")));
+        assertEquals(240, deadlines.reports());
+    }
+
+    @Test
+    void slackAllowsNoForbiddenInterruption() {
+        World world = Worlds.ephemeral("inject birch kill-agent");
+        assertEquals(0, new Deadlines(world, 120).traffic(Worlds.flow(world, "a", "b")));
     }
 
     @Test

@@ -24,6 +24,11 @@ record Policy(World world) {
                 .collect(Collectors.toSet());
     }
 
+    /// Whether a flow would be forbidden if no ruleset had been flushed.
+    boolean mayLeak(Flow flow) {
+        return !isRevoked(flow) && isFiltered(flow) && isUnguarded(flow);
+    }
+
     /// The nodes between which VXLAN may pass. Peers need a moment to learn that trust has ended.
     List<String> vxlanNodes() {
         return world.history().stream()

@@ -19,19 +19,27 @@ final class ReportJudge {
     private final Reports reports;
     private final Blame blame;
     private final Connectivity paths;
+    private final Exemptions exemptions;
     private final Map<String, List<Finding>> status = new LinkedHashMap<>();
     private final Set<Violation> violations = new LinkedHashSet<>();
 
-    private ReportJudge(World world, Reports reports) {
+    private ReportJudge(World world, Reports reports, Exemptions exemptions) {
         this.world = world;
         this.reports = reports;
+        this.exemptions = exemptions;
         blame = new Blame(world);
         paths = new Connectivity(world);
     }
 
     /// @param traffic the latest attempt of each pair whose result is steady
     static List<Violation> judge(World world, Reports reports, List<Timeline.Attempt> traffic) {
-        ReportJudge judge = new ReportJudge(world, reports);
+        return judge(world, reports, traffic, new Exemptions(world));
+    }
+
+    /// @param exemptions receives the exceptions that applied
+    static List<Violation> judge(
+            World world, Reports reports, List<Timeline.Attempt> traffic, Exemptions exemptions) {
+        ReportJudge judge = new ReportJudge(world, reports, exemptions);
         world.nodes().forEach(node -> judge.judgeNode(node.name()));
         // `why` takes seconds, so it runs for one flow of each kind between two nodes.
         Set<List<Object>> kinds = new HashSet<>();
@@ -60,6 +68,7 @@ final class ReportJudge {
                                             it.code(),
                                             "status on " + node + ": " + it.line()));
             status.put(node, findings);
+            noteExemptions(node, findings);
             judgeDoctor(node);
         } else if (isJudged(node)) {
             status.put(node, reports.status(node));
@@ -67,15 +76,19 @@ final class ReportJudge {
             status.get(node).stream()
                     .filter(it -> blame.reportsAbsence(node, it))
                     .forEach(it -> violations.add(MemberJudge.absenceReported(node, it)));
+        } else if (world.isOlder(node)) {
+            exemptions.add(Exemption.OLDER_REPORTS, node);
         }
     }
 
     private void judgeDoctor(String node) {
         // An earlier `doctor` asks members without UDP to test its join port, and believes them.
         if (world.isOlder(node) && !world.nodes().stream().allMatch(Node::usesUdp)) {
+            exemptions.add(Exemption.OLDER_REPORTS, node);
             return;
         }
         Explanation doctor = reports.doctor(node);
+        noteExemptions(node, doctor.findings());
         boolean justified =
                 !doctor.findings().isEmpty()
                         && doctor.findings().stream()
@@ -99,7 +112,9 @@ final class ReportJudge {
                 Explanation why = why(flow);
                 boolean losesIpv6 =
                         cause(why).equals("mtu-black-hole") && paths.isTooSmallForIpv6(flow);
-                if (!why.good() && !losesIpv6) {
+                if (losesIpv6) {
+                    exemptions.add(Exemption.SMALL_MTU, flow);
+                } else if (!why.good()) {
                     add(
                             Violation.Rule.FALSE_BLAME,
                             cause(why),
@@ -112,13 +127,19 @@ final class ReportJudge {
             requireReport(flow);
             if (flow.ends().stream().noneMatch(this::isUntestable)) {
                 requireExplanation(flow, result);
+            } else {
+                exemptions.add(Exemption.DEVICE_ISOLATED, flow);
             }
         }
     }
 
     private void requireReport(Flow flow) {
-        if (flow.ends().stream().anyMatch(this::looksSwitchedOff)
-                || missesOnlyEphemeralPeer(flow)) {
+        if (flow.ends().stream().anyMatch(this::looksSwitchedOff)) {
+            exemptions.add(Exemption.DEVICE_OFF, flow);
+            return;
+        }
+        if (missesOnlyEphemeralPeer(flow)) {
+            exemptions.add(Exemption.EPHEMERAL_UNREACHABLE, flow);
             return;
         }
         List<String> codes =
@@ -152,6 +173,7 @@ final class ReportJudge {
     private void requireExplanation(Flow flow, Timeline.Result result) {
         List<String> verdicts = new ArrayList<>();
         boolean located = false;
+        boolean unknown = false;
         for (Flow direction : List.of(flow, flow.reversed())) {
             String node = direction.from().node();
             if (isJudged(node) && new Policy(world).allows(direction) && !isNew(direction.to())) {
@@ -160,7 +182,11 @@ final class ReportJudge {
                 Workload from = direction.from();
                 boolean onlyGateway = looksSwitchedOff(from) && !isJudged(direction.to().node());
                 Explanation why = why(onlyGateway ? new Flow(from, from) : direction);
+                if (onlyGateway) {
+                    exemptions.add(Exemption.DEVICE_SILENT, flow);
+                }
                 verdicts.add(why.verdict());
+                unknown |= why.findings().stream().anyMatch(Blame::hasUnknownCause);
                 // A rule whose client is unconfirmed refuses only connections to its container.
                 boolean mayWork =
                         result == Timeline.Result.LOOKUP_FAILED
@@ -178,11 +204,17 @@ final class ReportJudge {
                             node + " reaches no entry point, but why says: " + why.verdict());
                 }
             } else if (isJudged(node)) {
+                if (isNew(direction.to())) {
+                    exemptions.add(Exemption.NEW_CONTAINER, flow);
+                }
                 located |= status.get(node).stream().anyMatch(it -> blame.locates(node, it));
             }
         }
         if (!located && !verdicts.isEmpty()) {
-            add(Violation.Rule.UNEXPLAINED, "", flow + " fails, but why says: " + verdicts);
+            add(
+                    Violation.Rule.UNEXPLAINED,
+                    unknown ? "unknown-cause" : "",
+                    flow + " fails, but why says: " + verdicts);
         }
     }
 
@@ -200,7 +232,14 @@ final class ReportJudge {
         return why;
     }
 
+    private void noteExemptions(String node, List<Finding> findings) {
+        findings.stream()
+                .flatMap(it -> blame.exemption(node, it).stream())
+                .forEach(it -> exemptions.add(it, node));
+    }
+
     private void audit(String command, String node, List<Finding> findings) {
+        noteExemptions(node, findings);
         findings.stream()
                 .filter(it -> !blame.justifies(node, it))
                 .forEach(

@@ -17,15 +17,17 @@ final class Runner {
     private final Options options;
     private final String name;
     private final @Nullable Path directory;
+    private final Tally tally;
     private final StringBuilder journal = new StringBuilder();
     private final List<Failure> failures = new ArrayList<>();
 
     /// @param name labels the verbose output when several scenarios run at once
     /// @param directory receives the evidence of a failure; null to keep none
-    Runner(Options options, String name, @Nullable Path directory) {
+    Runner(Options options, String name, @Nullable Path directory, Tally tally) {
         this.options = options;
         this.name = name;
         this.directory = directory;
+        this.tally = tally;
     }
 
     List<Failure> run(List<Step> steps) {
@@ -59,7 +61,7 @@ final class Runner {
                 case CHECK -> {
                     violations.addAll(
                             new Check(testbed, world, step, options.slack())
-                                    .run(this::note, this::isKnown));
+                                    .run(this::note, this::isKnown, tally));
                     violations.addAll(leaks.verdict(world));
                 }
                 case INJECT -> injector.inject(world, step);

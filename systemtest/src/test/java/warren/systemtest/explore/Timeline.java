@@ -21,18 +21,18 @@ final class Timeline {
 
     private final boolean required;
     private final int limit;
-    private final boolean delayed;
+    private final int horizon;
     private final int watch;
     private final List<Attempt> attempts = new ArrayList<>();
 
     /// @param required whether the pair has a supported path
     /// @param watch how long traffic must pass without a failure
-    /// @param delayed whether the fault takes effect at an unknown time. The limit then counts from
-    ///     the first failure
-    Timeline(boolean required, int limit, int watch, boolean delayed) {
+    /// @param horizon 0 unless the fault takes effect at an unknown time. The pair is then watched
+    ///     for this long, and may have one later outage of `limit` seconds that ends by then
+    Timeline(boolean required, int limit, int watch, int horizon) {
         this.required = required;
         this.limit = limit;
-        this.delayed = delayed;
+        this.horizon = horizon;
         this.watch = watch;
     }
 
@@ -41,7 +41,7 @@ final class Timeline {
     }
 
     synchronized boolean isComplete() {
-        if (attempts.size() < 2) {
+        if (attempts.size() < 2 || attempts.getLast().start() < horizon) {
             return false;
         }
         int now = attempts.getLast().start();
@@ -82,12 +82,20 @@ final class Timeline {
     }
 
     private int deadline() {
-        return limit
-                + attempts.stream()
-                        .filter(it -> delayed && it.result() != Result.PASSED)
-                        .mapToInt(Attempt::start)
-                        .findFirst()
-                        .orElse(0);
+        int outageStart = -1;
+        for (Attempt attempt : attempts) {
+            if (attempt.result() == Result.PASSED) {
+                outageStart = -1;
+                continue;
+            }
+            if (outageStart < 0) {
+                outageStart = attempt.start();
+            }
+            if (attempt.start() >= limit) {
+                return Math.max(limit, Math.min(outageStart + limit, horizon));
+            }
+        }
+        return limit;
     }
 
     private int lastFailure() {

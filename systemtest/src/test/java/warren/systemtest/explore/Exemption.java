@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.explore;
+
+/// The exceptions to the rules of a check. `docs/explore.md` describes each under its label.
+enum Exemption {
+    EXPIRY_OPEN,
+    EPHEMERAL_UNREACHABLE,
+    OLDER_INTERRUPTED,
+    CONTAINER_SCAN,
+    CONTAINER_DAMAGED,
+    AGENT_STOPPED,
+    DNS_STOPPED,
+    NAT_WITHOUT_RELAY,
+    RELAY_PORT_CLOSED,
+    SESSION_LASTS,
+    RELAY_SESSION,
+    DEVICE_FILTERED,
+    OLDER_FROZEN,
+    OLDER_MISLED,
+    OLDER_ROTATION,
+    STATUS_CACHE,
+    MTU_GROWTH,
+    DEVICE_ISOLATED,
+    DEVICE_SILENT,
+    SMALL_MTU,
+    FROZEN_ADVISORY,
+    CLIENT_UNCONFIRMED,
+    ENTRY_WITHOUT_RELAY,
+    OLDER_TUNNEL,
+    DEVICE_OFF,
+    OLDER_REPORTS,
+    NEW_CONTAINER,
+    TRUSTED_LAN,
+    RULES_FLUSHED
+}
