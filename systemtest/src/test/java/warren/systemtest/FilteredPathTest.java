@@ -40,7 +40,7 @@ final class FilteredPathTest {
         start();
         Paths.await(filtered, "member", "direct");
         Interruption.assertRecovers(
-                filtered, member, "WireGuard filtered", 30, office::filterWireguard);
+                filtered, member, "WireGuard filtered", office::filterWireguard);
         awaitWebSocket();
         filtered.await(
                 "status names the filter",

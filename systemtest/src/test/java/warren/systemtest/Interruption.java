@@ -26,10 +26,8 @@ final class Interruption {
     }
 
     /// Asserts that pings resume after the event and that an open TCP connection survives it.
-    ///
-    /// @param seconds the longest outage on an idle machine, checked with `-Dwarren.timed=true`
-    static void assertRecovers(
-            WarrenNode a, WarrenNode b, String what, double seconds, Runnable event) {
+    /// Prints the outage, whose limits are in [RecoveryBenchmark].
+    static void assertRecovers(WarrenNode a, WarrenNode b, String what, Runnable event) {
         Running server = start(b, "ip netns exec cb iperf3 -s -1");
         try {
             Await.until(
@@ -45,9 +43,6 @@ final class Interruption {
                 event.run();
                 double gap = (double) longestRun(ping.unanswered()) / PINGS_PER_SECOND;
                 System.out.printf("%s: %.2f s without an answer%n", what, gap);
-                if (Boolean.getBoolean("warren.timed")) {
-                    assertTrue(gap < seconds, what + ": " + gap + " s");
-                }
                 awaitData(stream, b);
             } finally {
                 stream.signal("KILL");

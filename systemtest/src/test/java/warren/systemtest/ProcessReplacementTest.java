@@ -43,11 +43,11 @@ final class ProcessReplacementTest {
         b.join(c);
         Interruption.containers(a, b);
 
-        Interruption.assertRecovers(a, b, "receiver's tunnel", 1, () -> upgrade(b, TUNNEL));
-        Interruption.assertRecovers(a, b, "sender's tunnel", 1, () -> upgrade(a, TUNNEL));
-        Interruption.assertRecovers(a, b, "relay", 1, () -> upgrade(c, RELAY, TUNNEL));
-        Interruption.assertRecovers(a, b, "relay, rolled back", 1, () -> rollBack(c));
-        Interruption.assertRecovers(a, b, "relay of 110ed4d3", 1, () -> upgrade(c, RELAY, TUNNEL));
+        Interruption.assertRecovers(a, b, "receiver's tunnel", () -> upgrade(b, TUNNEL));
+        Interruption.assertRecovers(a, b, "sender's tunnel", () -> upgrade(a, TUNNEL));
+        Interruption.assertRecovers(a, b, "relay", () -> upgrade(c, RELAY, TUNNEL));
+        Interruption.assertRecovers(a, b, "relay, rolled back", () -> rollBack(c));
+        Interruption.assertRecovers(a, b, "relay of 110ed4d3", () -> upgrade(c, RELAY, TUNNEL));
 
         String build = builds(a, "tunnel.build").getFirst();
         Await.until(

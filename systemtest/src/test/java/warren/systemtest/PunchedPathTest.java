@@ -55,7 +55,6 @@ final class PunchedPathTest {
                 a,
                 b,
                 "NAT of a direct path started anew",
-                15,
                 () ->
                         router.sh(
                                 """

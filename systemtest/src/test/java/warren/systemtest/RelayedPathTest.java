@@ -70,8 +70,8 @@ final class RelayedPathTest {
         return path.endsWith("c") ? c : d;
     }
 
-    private static void assertRecovers(String what, double seconds, Runnable event) {
-        Interruption.assertRecovers(a, b, what, seconds, event);
+    private static void assertRecovers(String what, Runnable event) {
+        Interruption.assertRecovers(a, b, what, event);
     }
 
     @Test
@@ -90,7 +90,6 @@ final class RelayedPathTest {
         WarrenNode relay = relay();
         assertRecovers(
                 "relay restarted",
-                4,
                 () ->
                         relay.machine()
                                 .sh(
@@ -103,7 +102,7 @@ final class RelayedPathTest {
         WarrenNode relay = relay();
         int host = relay == c ? 3 : 4;
         try {
-            assertRecovers("relay gone", 6, () -> internet.cable(host, false));
+            assertRecovers("relay gone", () -> internet.cable(host, false));
         } finally {
             internet.cable(host, true);
         }
@@ -113,7 +112,7 @@ final class RelayedPathTest {
     void recoversAfterNatReset() {
         relay();
         assertRecovers(
-                "NAT started anew", 6, () -> router.sh("ip link set wan down; ip link set wan up"));
+                "NAT started anew", () -> router.sh("ip link set wan down; ip link set wan up"));
     }
 
     @Test
@@ -121,7 +120,6 @@ final class RelayedPathTest {
         relay();
         assertRecovers(
                 "node moved",
-                6,
                 () ->
                         a.machine()
                                 .sh(

@@ -3,7 +3,6 @@ package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -19,8 +18,8 @@ import warren.lab.Office;
 import warren.lab.Running;
 import warren.lab.WarrenNode;
 
-/// Paths over WebSocket while the network changes. The limits in seconds are checked with
-/// `-Dwarren.timed=true`, and always by the agent's `WebSocketSimulationTest`.
+/// Paths over WebSocket while the network changes. [RecoveryBenchmark] checks the time limits on
+/// real nodes, and the agent's `WebSocketSimulationTest` in virtual time.
 @Tag("root")
 @Tag("long")
 final class WebSocketFaultsTest {
@@ -29,15 +28,6 @@ final class WebSocketFaultsTest {
 
     private static WarrenNode node(Office office, String name) {
         return new WarrenNode(office.machine(name, 2), Dist.launcher());
-    }
-
-    private static void within(int seconds, String what, Runnable work) {
-        long start = System.nanoTime();
-        work.run();
-        double taken = (System.nanoTime() - start) / 1e9;
-        System.out.printf("%s: %.1f s%n", what, taken);
-        assertTrue(
-                taken < seconds || !Boolean.getBoolean("warren.timed"), what + ": " + taken + " s");
     }
 
     private void startEntry() {
@@ -76,7 +66,7 @@ final class WebSocketFaultsTest {
             peers.forEach(it -> Paths.await(middle, it, "direct"));
 
             office.allowOnlyHttps();
-            within(30, "fallback", () -> addresses.forEach(it -> middle.awaitPing("c", it)));
+            addresses.forEach(it -> middle.awaitPing("c", it));
             peers.forEach(
                     it ->
                             Paths.await(
@@ -87,10 +77,7 @@ final class WebSocketFaultsTest {
             middle.awaitAlivePeers(3);
 
             office.allowAll();
-            within(
-                    90,
-                    "return to UDP",
-                    () -> peers.forEach(it -> Paths.await(middle, it, "direct")));
+            peers.forEach(it -> Paths.await(middle, it, "direct"));
             Await.until(
                     "the process exits",
                     () -> !middle.machine().succeeds("pgrep", "-f", "Main websocket"));
@@ -127,12 +114,11 @@ final class WebSocketFaultsTest {
                     blocked,
                     member,
                     "process killed",
-                    15,
                     () -> used.machine().sh("pkill -KILL -f 'Main [w]ebsocket'"));
             path = Paths.await(blocked, "member", "relayed", it -> it.contains("relayed by"));
             int host = path.endsWith("entry") ? 1 : 2;
             Interruption.assertRecovers(
-                    blocked, member, "entry point gone", 15, () -> internet.cable(host, false));
+                    blocked, member, "entry point gone", () -> internet.cable(host, false));
         }
     }
 
