@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-# bench_nodes nodes|monitoring|cni|attach|discovery [COUNT]: the benchmarks that are system tests. They print their tables as they go.
+# bench_nodes nodes|monitoring|cni|attach|discovery|recovery [COUNT|REGEX]: the benchmarks that are system tests.
 bench_nodes() {
     local count=${2:-50} test=()
     if [[ $1 == nodes ]]; then
@@ -14,12 +14,10 @@ bench_nodes() {
     elif [[ $1 == monitoring ]]; then
         need_browser
         test=(-Dtest=MonitoringBenchmark -Dwarren.members="${2:-1000}")
-    elif [[ $1 == cni ]]; then
-        test=(-Dtest=CniBenchmark)
-    elif [[ $1 == attach ]]; then
-        test=(-Dtest=AttachBenchmark)
-    elif [[ $1 == discovery ]]; then
-        test=(-Dtest=DiscoveryBenchmark)
+    elif [[ $1 == recovery ]]; then
+        test=(-Dtest=RecoveryBenchmark -Dwarren.promises="${2:-.}")
+    else
+        test=(-Dtest="${1^}Benchmark")
     fi
     maven verify -pl systemtest -am -Pbenchmark -Dspotless.check.skip=true -Dtest.nodeArgs= "${test[@]}"
 }
@@ -42,13 +40,13 @@ bench() {
     what=${1:-primitives}
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile | fleet) ;;
-        nodes | monitoring | cni | attach | discovery)
+        nodes | monitoring | cni | attach | discovery | recovery)
             ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench $what"
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, nodes, monitoring, cni, attach or discovery)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, nodes, monitoring, cni, attach, discovery or recovery)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then

@@ -5,10 +5,10 @@ import java.time.Duration;
 import warren.lab.LabException;
 
 /// Paces traffic and polling.
-final class Pause {
+public final class Pause {
     private Pause() {}
 
-    static void of(Duration time) {
+    public static void of(Duration time) {
         try {
             Thread.sleep(time);
         } catch (InterruptedException e) {

@@ -36,7 +36,7 @@ final class Testbed implements AutoCloseable {
     private final List<Office> offices = new ArrayList<>();
     private final Map<String, Site> sites = new LinkedHashMap<>();
     private final Map<String, Application> applications = new ConcurrentHashMap<>();
-    private int laptops;
+    private final Map<String, Machine> laptops = new ConcurrentHashMap<>();
 
     Testbed() {
         internet.bridge()
@@ -102,9 +102,14 @@ final class Testbed implements AutoCloseable {
     }
 
     Laptop laptop(String name) {
-        Machine machine = internet.machine(name, 100 + ++laptops);
+        Machine machine = internet.machine(name, 101 + laptops.size());
+        laptops.put(name, machine);
         machine.sh(NO_OFFLOADS);
         return new Laptop(machine);
+    }
+
+    Machine device(String name) {
+        return Objects.requireNonNull(laptops.get(name), name);
     }
 
     Lan internet() {
