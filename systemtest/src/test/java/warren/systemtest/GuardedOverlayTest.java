@@ -86,6 +86,7 @@ final class GuardedOverlayTest {
             node.machine()
                     .sh(
                             "sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.rp_filter=0"
+                                    + " net.ipv6.conf.all.forwarding=1"
                                     + " net.ipv4.conf.all.accept_source_route=1"
                                     + " net.ipv4.conf.eth0.rp_filter=0"
                                     + " net.ipv4.conf.default.rp_filter=0");

@@ -383,8 +383,14 @@ final class VxlanTest {
                         """
                         nft 'add table ip ports'
                         nft 'add chain ip ports outbound { type filter hook output priority 0; }'
-                        nft 'add rule ip ports outbound udp dport 4789 udp sport set 600'
+                        nft 'add rule ip ports outbound udp dport 4789 udp sport set 1024'
                         """);
+        long unprivileged = count(DROPPED);
+        sendByHand(CB);
+        Await.until(
+                "it is counted", () -> count(DROPPED) > unprivileged || count(ARRIVED) > arrived);
+        assertEquals(arrived, count(ARRIVED), "any user may bind port 1024");
+        b.machine().sh("nft 'add rule ip ports outbound udp dport 4789 udp sport set 1023'");
         sendByHand(CB);
         Await.until("a port of root's passes", () -> count(ARRIVED) > arrived);
         long before = count(DROPPED);

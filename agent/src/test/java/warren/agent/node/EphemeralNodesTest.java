@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.node.Agents.Agent;
+import warren.control.EndpointRequest;
 import warren.control.Finding;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -219,7 +220,6 @@ class EphemeralNodesTest extends TwoPermanentNodes {
     }
 
     @Test
-    @Tag("long")
     void anEvictionLocksOutNodesThatExpiredEarlier() throws IOException {
         Agent runner = runner(TIMEOUT);
         agents.cutOff(runner);
@@ -365,6 +365,8 @@ class EphemeralNodesTest extends TwoPermanentNodes {
     @Test
     void aNodeStaysEphemeralAcrossRestartsAndNewRecords() throws IOException {
         Agent runner = runner(TIMEOUT);
+        List<String> endpoints = runner.daemon().call(Routes.ENDPOINTS).advertised();
+        runner.daemon().call(Routes.SET_ENDPOINTS, new EndpointRequest(endpoints));
         runner.restart();
         runner.daemon().call(Routes.ROTATE_KEY);
         pass(20);

@@ -122,6 +122,8 @@ class RelaySelectorTest {
         selector.adopt(List.of(PEER));
 
         selector.select(SELF, 0);
+        selector.select(SELF, TimeUnit.MINUTES.toNanos(9)); // must not restart the timer
+        assertEquals(List.of(PEER), selector.announced());
         selector.select(SELF, TimeUnit.MINUTES.toNanos(10));
         assertEquals(replies ? List.of() : List.of(PEER), selector.announced());
         selector.adopt(List.of(PEER));
