@@ -31,6 +31,8 @@ processor_options() {
     if [[ $architecture == arm64 ]]; then
         # A Raspberry Pi 4's processor. It follows the host's clock, because it talks to a node on the host.
         echo -accel tcg -machine virt -cpu cortex-a72 -smp 2
+    elif [[ ${WARREN_GUEST_CLOCK:-} == instructions ]]; then # for benchmarks that count them
+        echo "-accel tcg -cpu Haswell -smp 1 $clock"
     elif kvm_works; then
         echo -accel kvm -cpu host -smp 2
     else
