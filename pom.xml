@@ -382,9 +382,9 @@
       <!-- The soak tests, and the simulations and clusters at full size. -->
       <id>large</id>
       <properties>
-        <test.excludedGroups>kernel</test.excludedGroups>
+        <test.excludedGroups>kernel,explore</test.excludedGroups>
         <groups>soak,scalable</groups>
-        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50 -Dwarren.runners=10000 -Dwarren.dead=999 -Dwarren.restarts=100 -Dwarren.updates=20 -Dwarren.bulkSeconds=300</test.profileArgs>
+        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50 -Dwarren.runners=10000 -Dwarren.dead=999 -Dwarren.restarts=100 -Dwarren.updates=20 -Dwarren.bulkSeconds=300 -Dwarren.allVariants=true</test.profileArgs>
       </properties>
     </profile>
     <profile>

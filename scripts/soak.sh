@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-soaks=(packages upgrades arm64 kernels nft docker large seeds fuzz alone)
+soaks=(packages upgrades arm64 kernels nft docker large seeds explore fuzz alone)
 
 # soak_command [PART [REGEX]]: an interrupted run resumes if its arguments, its files and any given seed are the same.
 soak_command() {
@@ -40,9 +40,18 @@ classes_with() {
 # soak_seeds REGEX: every class that reads the seed, with 50 consecutive seeds.
 soak_seeds() {
     local seed classes
-    classes=$(classes_with '"warren[.]seed"|extends TwoPermanentNodes' "$1" | paste -sd ,)
+    classes=$(classes_with '"warren[.]seed"|extends TwoPermanentNodes' "$1" | grep -v ExploreTest | paste -sd ,)
     for ((seed = WARREN_SEED; seed < WARREN_SEED + 50; seed++)); do
         plan_tests "seed $seed" ci -Dtest="${classes:-none}" -Dtest.excludedGroups=kernel,soak -Dwarren.seed="$seed"
+    done
+}
+
+# The scenarios have real deadlines, so they run one at a time.
+soak_explore() {
+    local seed
+    for ((seed = WARREN_SEED; seed < WARREN_SEED + 50; seed++)); do
+        plan_tests "seed $seed" benchmark -Dtest=ExploreTest#newScenariosPass -Dwarren.seed="$seed"
+        run_jobs
     done
 }
 

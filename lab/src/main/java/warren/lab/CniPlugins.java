@@ -21,10 +21,8 @@ public final class CniPlugins {
     private CniPlugins() {}
 
     /// Gives a machine private, writable directories that contain the host's plugins. Also hides
-    /// the
-    /// netavark and the settings of the host's Podman, which `warren cni enable` would otherwise
-    /// run.
-    /// Idempotent.
+    /// the netavark and the settings of the host's Podman, which `warren cni enable` would
+    /// otherwise run. Idempotent.
     public static void own(Machine machine) {
         machine.sh(OWN);
     }

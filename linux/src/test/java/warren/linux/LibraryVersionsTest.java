@@ -26,6 +26,7 @@ import warren.linux.testing.Programs;
 /// Runs the tests of the bindings against the real libraries of each supported Debian release.
 @Tag("root")
 @EnabledIfSystemProperty(named = "os.arch", matches = "amd64")
+@Tag("long")
 final class LibraryVersionsTest {
     private static final String JAVA = System.getProperty("java.home") + "/bin/java";
     private static final String LIBRARIES = "lib/x86_64-linux-gnu/";

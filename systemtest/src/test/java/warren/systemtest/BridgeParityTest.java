@@ -33,6 +33,7 @@ import warren.lab.UpstreamDns;
 @Tag("root")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("docker")
+@Tag("long")
 final class BridgeParityTest {
     private static final Pattern SELECTED =
             Pattern.compile(System.getProperty("warren.scenario", ""));
@@ -108,7 +109,6 @@ final class BridgeParityTest {
 
     @TestFactory
     @Order(6)
-    @Tag("long")
     Stream<DynamicTest> warrenBehavesLikeABridgeUnderLoadAndWithOtherSettings() {
         return selected(ParityScenarios.extended().map(BridgeParityTest::comparison));
     }

@@ -29,6 +29,7 @@ import warren.lab.WarrenNode;
 @Tag("root")
 @Tag("docker")
 @Scenario
+@Tag("long")
 final class BugReportTest {
     private static final String PASSWORD = "hunter2hunter2";
     private static final String SHARED = "sharedvalue";

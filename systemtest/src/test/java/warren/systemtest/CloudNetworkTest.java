@@ -29,6 +29,7 @@ import warren.lab.Wiring;
 ///     c 10.9.0.3 on vmbr0 ─────┘
 @Tag("root")
 @Scenario
+@Tag("long")
 final class CloudNetworkTest {
     private static final String DB = "10.100.0.3";
 

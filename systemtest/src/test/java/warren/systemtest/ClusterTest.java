@@ -27,6 +27,7 @@ import warren.lab.WarrenNode;
 ///     c 10.9.0.3 ─┘
 @Tag("root")
 @Scenario
+@Tag("long")
 final class ClusterTest {
     private static final String[] ADDRESS = {"10.100.0.2", "10.100.0.3", "10.100.0.4"};
     private static final String[] CONTAINER = {"ca", "cb", "cc"};

@@ -30,6 +30,7 @@ import warren.lab.Machine;
 
 /// `warren demo`: its checks pass, and it leaves nothing behind.
 @Tag("root")
+@Tag("long")
 final class DemoTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -66,7 +67,6 @@ final class DemoTest {
     }
 
     @Test
-    @Tag("long")
     void allChecksPassWithDocker() throws Exception {
         assertChecksPass("--docker");
     }
@@ -105,7 +105,6 @@ final class DemoTest {
     }
 
     @ParameterizedTest
-    @Tag("long")
     @ValueSource(strings = {"Create a LAN", "Attach a container"})
     void leavesNothingWhenInterruptedAtOtherSteps(String step) throws Exception {
         interruptAt(step);

@@ -32,6 +32,7 @@ import warren.lab.WarrenNode;
 /// only the capabilities and the view of `/proc` that its systemd unit gives it.
 @Tag("root")
 @Tag("docker")
+@Tag("long")
 final class DockerDriverTest {
     private static final String HOST = "unix:///run/other.sock";
     private static final String CREATE =
@@ -181,7 +182,6 @@ final class DockerDriverTest {
     }
 
     @Test
-    @Tag("long")
     void unsupportedAddressOptionsAreRefused() {
         for (String option :
                 List.of(
@@ -199,7 +199,6 @@ final class DockerDriverTest {
     }
 
     @Test
-    @Tag("long")
     void anInternalNetworkHasNoDefaultRoute() {
         sh(CREATE + "10.100.200.0/24 --internal back");
         run("one", "--network=back");
@@ -210,7 +209,6 @@ final class DockerDriverTest {
     }
 
     @Test
-    @Tag("long")
     void containersMayDisableIpv6() {
         run("peer", "--network=warren");
         for (String scope : List.of("all", "default")) {
@@ -230,7 +228,6 @@ final class DockerDriverTest {
     }
 
     @Test
-    @Tag("long")
     void theAgentReconnectsAfterDockerRestarts() {
         run("kept", "--network=warren", "--restart=always");
         awaitRecord("kept", "network", "warren");
@@ -242,7 +239,6 @@ final class DockerDriverTest {
     }
 
     @Test
-    @Tag("long")
     void composeKeepsItsSetOfAddresses() {
         run("bystander", "--network=warren");
         node.machine()

@@ -31,6 +31,7 @@ import warren.lab.WarrenNode;
 @Tag("root")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("docker")
+@Tag("long")
 final class DockerHostTest {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import warren.lab.Docker;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
@@ -17,14 +17,19 @@ import warren.lab.WarrenNode;
 @Tag("root")
 @Tag("long")
 @Tag("docker")
+@Tag("scalable")
 final class DockerRollbackTest {
 
     @AutoClose private final Lan lan = new Lan();
     private WarrenNode node;
     private Docker docker;
 
+    static List<String> releases() {
+        return Variants.of(List.of("110ed4d3", "44c7da73"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"110ed4d3", "44c7da73"})
+    @MethodSource("releases")
     void containersSurviveAnUpgradeAndARollback(String release) {
         String old = Fixtures.path("old-release", release);
         node = new WarrenNode(lan.machine("a", 1), old);

@@ -31,6 +31,7 @@ import warren.lab.WarrenNode;
 ///     cz 10.100.0.4 ─┘
 @Tag("root")
 @Scenario
+@Tag("long")
 final class FastPathTest {
     private static final String LAN = "10.9.0.0/24";
     private static final String CA = "10.100.0.2";

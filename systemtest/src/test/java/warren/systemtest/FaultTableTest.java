@@ -34,33 +34,16 @@ import warren.lab.WarrenNode;
 /// printed remedy clears it. No node makes a false statement meanwhile ([FaultAudit]).
 /// `-Dwarren.faults=REGEX` selects rows by name.
 @Tag("root")
+@Tag("long")
 final class FaultTableTest {
     private static final Duration TIMEOUT =
             Duration.ofSeconds(Long.getLong("warren.faults.seconds", 40));
-    private static final Set<String> QUICK =
-            Set.of(
-                    "conflicting-route",
-                    "full-disk",
-                    "damaged-state",
-                    "overlapping-route",
-                    "cni-configuration-deleted");
 
     /// Shared by the rows until one fails.
     private static @Nullable FaultLab lab;
 
     private final Map<String, String> lastAnswers = new TreeMap<>();
     private final Map<String, String> seenCodes = new TreeMap<>();
-
-    @TestFactory
-    Stream<DynamicTest> quickFaults() {
-        return rows(true);
-    }
-
-    @TestFactory
-    @Tag("long")
-    Stream<DynamicTest> slowFaults() {
-        return rows(false);
-    }
 
     @AfterAll
     static void closeLab() {
@@ -70,9 +53,9 @@ final class FaultTableTest {
         }
     }
 
-    private Stream<DynamicTest> rows(boolean quick) {
+    @TestFactory
+    Stream<DynamicTest> eachFault() {
         return Faults.all()
-                .filter(fault -> QUICK.contains(fault.name()) == quick)
                 .filter(fault -> fault.name().matches(System.getProperty("warren.faults", ".*")))
                 .map(
                         fault ->
@@ -109,7 +92,6 @@ final class FaultTableTest {
     }
 
     @Test
-    @Tag("long")
     void aSilentPeerBehindARelayIsNotBlamedOnUdpThatPasses() {
         inLab(
                 () -> {

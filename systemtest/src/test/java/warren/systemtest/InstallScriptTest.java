@@ -19,6 +19,7 @@ import warren.lab.Machine;
 /// How a release's `install.sh` treats each kind of host, with mock package managers.
 /// `systemtest/repositories` runs it with the real ones.
 @Tag("root")
+@Tag("long")
 final class InstallScriptTest {
     private static final String PACKAGES =
             """

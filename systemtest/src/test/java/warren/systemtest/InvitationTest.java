@@ -24,6 +24,7 @@ import warren.lab.WarrenNode;
 
 /// Invitations between real agents.
 @Tag("root")
+@Tag("long")
 final class InvitationTest {
     @AutoClose private final Lan lan = new Lan();
     private final WarrenNode issuer = Dist.node(lan, "issuer", 1);
@@ -39,7 +40,6 @@ final class InvitationTest {
     }
 
     @Test
-    @Tag("long")
     void twoSimultaneousJoinsAdmitExactlyOneAlsoAfterACrash() throws Exception {
         WarrenNode second = Dist.node(lan, "second", 3);
         second.startAgent();
@@ -71,7 +71,6 @@ final class InvitationTest {
 
     /// Warren is already on the path, so the example skips its download.
     @Test
-    @Tag("long")
     void theCloudInitExampleWaitsForTheIssuerAndCanRunTwice() throws Exception {
         String yaml =
                 Manual.read(Manual.ROOT.resolve("examples/cloud-init/user-data.yaml"))
@@ -98,7 +97,6 @@ final class InvitationTest {
     }
 
     @Test
-    @Tag("long")
     void aReleaseWithoutInvitationsGivesClearErrors() {
         String old = Fixtures.path("old-release", "3e15212");
         issuer.upgrade(old);

@@ -4,9 +4,10 @@ package warren.systemtest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import warren.control.ControlClient;
 import warren.lab.Await;
 import warren.lab.Running;
@@ -17,6 +18,7 @@ import warren.lab.WarrenNode;
 /// Has strace send SIGKILL to the agent at each step of a key rotation, while traffic flows.
 @Tag("root")
 @Tag("long")
+@Tag("scalable")
 final class KeyRotationKillTest {
     private static final String SAVED_KEY = "wg pubkey </var/lib/warren/wireguard.key";
 
@@ -36,8 +38,12 @@ final class KeyRotationKillTest {
         }
     }
 
+    static List<TwoSites.Route> routes() {
+        return Variants.of(List.of(TwoSites.Route.values()));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("routes")
     void theRotationCompletesAfterARestart(TwoSites.Route route) {
         try (TwoSites sites = new TwoSites(route, Dist.launcher())) {
             sites.start("userspace");

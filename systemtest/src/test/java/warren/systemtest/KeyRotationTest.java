@@ -25,8 +25,9 @@ import warren.lab.WarrenNode;
 /// WireGuard key rotation with real processes and userspace tunnels.
 @Tag("root")
 @Tag("scalable")
+@Tag("long")
 final class KeyRotationTest {
-    private static final int ROTATIONS = Integer.getInteger("warren.rotations", 10);
+    private static final int ROTATIONS = Integer.getInteger("warren.rotations", 4);
 
     @Test
     void threeRotationsLoseNoPacket() {
@@ -38,7 +39,6 @@ final class KeyRotationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     void rotationsLoseNoPacketAndANodeThatMissedThreeReturns(Route route) {
         try (TwoSites sites = new TwoSites(route, Dist.launcher())) {
             sites.start("userspace");
@@ -63,7 +63,6 @@ final class KeyRotationTest {
     }
 
     @Test
-    @Tag("long")
     void rotationWaitsUntilAnOldMemberIsUpgraded() {
         try (Lan lan = new Lan()) {
             WarrenNode a = Dist.node(lan, "a", 1);

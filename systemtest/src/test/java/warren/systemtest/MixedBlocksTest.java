@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import warren.control.AddressOwner;
 import warren.control.AddressPrefix;
 import warren.control.ContainerStatus;
@@ -26,13 +26,18 @@ import warren.net.IpPrefix;
 /// and keep them after a rollback.
 @Tag("root")
 @Tag("long")
+@Tag("scalable")
 final class MixedBlocksTest {
     private static final String SUBNET = "10.100.50.0/26";
 
     @AutoClose private final Lan lan = new Lan();
 
+    static List<String> releases() {
+        return Variants.of(List.of("3e15212", "110ed4d3", "44c7da73"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "110ed4d3", "44c7da73"})
+    @MethodSource("releases")
     void releasesAgreeOnBlocksOfOneAndTwoAddresses(String release) {
         String old = Fixtures.path("old-release", release);
         WarrenNode a = new WarrenNode(lan.machine("a", 1), old);

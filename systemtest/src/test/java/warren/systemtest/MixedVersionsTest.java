@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import warren.control.ControlClient;
 import warren.control.InitRequest;
 import warren.control.LeaveRequest;
@@ -28,6 +28,7 @@ import warren.lab.WarrenNode;
 /// Commit 3e15212, a later release and the current build in one cluster. Each node has a container.
 @Tag("root")
 @Tag("long")
+@Tag("scalable")
 final class MixedVersionsTest {
     private final String old = Fixtures.path("old-release", "3e15212");
     private final String current = Dist.launcher();
@@ -38,8 +39,12 @@ final class MixedVersionsTest {
     private WarrenNode c;
     private List<WarrenNode> nodes;
 
+    static List<String> releases() {
+        return Variants.of(List.of("110ed4d3", "44c7da73"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"110ed4d3", "44c7da73"})
+    @MethodSource("releases")
     void joinRotateUpgradeAndRollBack(String release) {
         String previous = Fixtures.path("old-release", release);
         c = new WarrenNode(lan.machine("c", 3), previous);

@@ -23,6 +23,7 @@ import warren.lab.WarrenNode;
 
 /// Checks the packaged alert rules and dashboard against Prometheus and a real node.
 @Tag("root")
+@Tag("long")
 final class MonitoringTest {
     private static final Path FILES = Path.of("../packaging/monitoring").toAbsolutePath();
     private static final Path RULES = FILES.resolve("alerts.yml");

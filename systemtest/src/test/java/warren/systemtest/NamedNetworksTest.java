@@ -16,6 +16,7 @@ import warren.lab.WarrenNode;
 /// `warren network` with two real Docker daemons.
 @Tag("root")
 @Tag("docker")
+@Tag("long")
 final class NamedNetworksTest {
     private static final String[] SLEEP = {"/usr/bin/sleep", "1000"};
 

@@ -31,6 +31,7 @@ import warren.linux.namespace.NetworkNamespace;
 ///     db  10.100.0.3 ── b 10.9.0.2 ─┤
 ///            outsider 10.9.0.9 ─────┘ has the hosts' resolver
 @Tag("root")
+@Tag("long")
 final class NamesTest {
     @AutoClose private static Lan lan;
 

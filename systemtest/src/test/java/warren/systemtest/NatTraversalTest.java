@@ -31,6 +31,7 @@ import warren.lab.WarrenNode;
 ///                   ┊
 @Tag("root")
 @Tag("scalable")
+@Tag("long")
 final class NatTraversalTest {
     private static final int COUNT = Integer.getInteger("warren.nats", 1);
 

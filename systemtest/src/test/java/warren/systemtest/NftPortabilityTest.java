@@ -20,6 +20,7 @@ import warren.lab.WarrenNode;
 
 /// One cluster with a node for the `nft` of each Debian release, and a container `c` on each.
 @Tag("root")
+@Tag("long")
 final class NftPortabilityTest {
     @AutoClose private static Lan lan;
     private static final List<WarrenNode> nodes = new ArrayList<>();

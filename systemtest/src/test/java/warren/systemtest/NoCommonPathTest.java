@@ -13,6 +13,7 @@ import warren.lab.WarrenNode;
 
 /// Nodes `a` and `b` have no direct path, whatever their NATs admit. Node `c` relays.
 @Tag("root")
+@Tag("long")
 final class NoCommonPathTest {
     @AutoClose private final Lans lans = new Lans();
     private final Lan internet = lans.add(9);
@@ -41,7 +42,6 @@ final class NoCommonPathTest {
     ///     a ─ NAT ─┬─ NAT ─ c
     ///     b ─ NAT ─┘
     @Test
-    @Tag("long")
     void nodesBehindOneCarrierNatConnect() {
         Lan provider = lans.add(5);
         List<WarrenNode> nodes = new ArrayList<>();

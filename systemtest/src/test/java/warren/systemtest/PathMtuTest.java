@@ -15,6 +15,7 @@ import warren.lab.WarrenNode;
 /// Three nodes behind a router. It lowers the path MTU to one of them while containers exchange
 /// data, first with ICMP errors and then without.
 @Tag("root")
+@Tag("long")
 class PathMtuTest {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";
@@ -40,7 +41,6 @@ class PathMtuTest {
     }
 
     @Test
-    @Tag("long")
     void trafficSurvivesMtuChangesOverIpv6() {
         assertSurvivesMtuChanges(true);
     }

@@ -17,6 +17,7 @@ import warren.lab.Machine;
 /// `./dev release` with empty packages: what it keeps, and what it refuses to sign.
 /// `systemtest/repositories` lets apt and dnf read a real release.
 @Tag("root")
+@Tag("long")
 final class ReleaseCommandTest {
     private static final String SETUP =
             """

@@ -21,6 +21,7 @@ import warren.lab.WarrenNode;
 /// each leaves it healthy.
 @Tag("root")
 @Scenario
+@Tag("long")
 final class StatusTest {
     private static final String STATE = "/var/lib/warren/identity";
 

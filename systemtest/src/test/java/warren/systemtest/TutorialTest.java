@@ -22,6 +22,7 @@ import warren.lab.WarrenNode;
 /// Runs every block of `docs/tutorial.md` where its first line says, and compares the output.
 @Tag("root")
 @Tag("docker")
+@Tag("long")
 final class TutorialTest {
     private static final Pattern BLOCK =
             Pattern.compile("(?s)```sh\n# On (.*?)\n(.*?)```\n(?:\n```text\n(.*?)```)?");

@@ -123,6 +123,7 @@ final class WebSocketFaultsTest {
     }
 
     @Test
+    @Tag("scalable")
     void bulkTrafficOnALossyLinkMarksNobodyDead() {
         try (Office office = Office.slow(internet, 1, 0.01)) {
             office.allowOnlyHttps();
@@ -144,7 +145,8 @@ final class WebSocketFaultsTest {
                     blocked.machine()
                             .start(
                                     blocked.machine().file("/run/iperf3.log"),
-                                    "ip netns exec ca iperf3 --bidir -i 0 -t 300 -c 10.100.0.3"
+                                    "ip netns exec ca iperf3 --bidir -i 0 -t %d -c 10.100.0.3"
+                                            .formatted(Integer.getInteger("warren.bulkSeconds", 60))
                                             .split(" "));
             Await.until("the transfer ends", Duration.ofMinutes(8), () -> !stream.isAlive());
 

@@ -35,6 +35,7 @@ final class WebTest {
     }
 
     @Test
+    @Tag("long")
     void killedNodeTurnsRedAndAClickShowsTheCause() {
         page.run("killed-node", pid(Footprint.Role.AGENT), pid(Footprint.Role.TUNNEL));
     }
@@ -44,6 +45,7 @@ final class WebTest {
     }
 
     @Test
+    @Tag("long")
     void handlesAThousandMembersWithHostileNames() {
         page.run("mock-cluster");
     }

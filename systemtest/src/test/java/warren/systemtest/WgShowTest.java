@@ -20,6 +20,7 @@ import warren.lab.Machine;
 /// Compares every value of `wg show` for our device under load with the configuration and with a
 /// capture of the wire.
 @Tag("root")
+@Tag("long")
 final class WgShowTest {
     private static final int PCAP_HEADER = 24;
     private static final int RECORD_HEADER = 16;

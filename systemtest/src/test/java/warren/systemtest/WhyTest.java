@@ -29,6 +29,7 @@ import warren.lab.WarrenNode;
 ///                      c 10.9.0.3 ─┘
 @Tag("root")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 final class WhyTest {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";
@@ -219,7 +220,6 @@ final class WhyTest {
 
     @Test
     @Order(9)
-    @Tag("long")
     void theStatusSaysThatOnlyAnAgentIsDown() {
         b.stopAgent("KILL");
         a.awaitProblem("the agent of b has not answered");

@@ -27,6 +27,7 @@ import warren.net.IpAddress;
 
 /// Every variant of the ruleset, with the real `nft` of each Debian release.
 @Tag("root")
+@Tag("long")
 class NftVersionsTest {
     @ParameterizedTest
     @EnumSource

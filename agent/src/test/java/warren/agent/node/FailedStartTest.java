@@ -35,6 +35,7 @@ import warren.linux.namespace.NetworkNamespace;
 /// machine. [FailedJoinTest] has the cases that need no real sockets and interfaces.
 @Tag("root")
 @Timeout(300)
+@Tag("long")
 class FailedStartTest {
     private static final InitRequest INIT = new InitRequest("late", null, List.of());
 

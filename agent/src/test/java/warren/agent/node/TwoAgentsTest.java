@@ -59,6 +59,7 @@ import warren.net.PublicKey;
 @Tag("root")
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class TwoAgentsTest {
     @AutoClose private final Lan lan = new Lan();
 
@@ -175,7 +176,6 @@ class TwoAgentsTest {
     /// Alpha's machine restarts and has forgotten the dispute, like a node that joins during it. So
     /// only the handshake decides who owns the key.
     @Test
-    @Tag("long")
     void stolenPublicKeyDoesNotCutOffItsOwnerAfterAPeerRestart() throws IOException {
         JoinToken token = JoinToken.parse(alpha.control().token().token());
         Identity impostor = joinWithTheKeyOf(beta, token);

@@ -45,6 +45,7 @@ final class ExploreTest {
 
     @Test
     @Tag("soak")
+    @Tag("explore")
     void newScenariosPass() {
         String seed = Long.toString(Math.abs(Long.getLong("warren.seed", 1)));
         assertPasses("--seed", seed, "--count", SCENARIOS, "--no-reduce");
