@@ -23,10 +23,10 @@ soak_command() {
 }
 
 run_soaks() {
-    local soak
+    local soak selected=("${1:-${soaks[@]}}")
     ready_for_tests
     compile_tests || return
-    for soak in "${1:-${soaks[@]}}"; do
+    for soak in "${selected[@]}"; do
         "soak_$soak" "${2:-}"
         run_jobs || true # the summary counts the failures
     done
