@@ -54,7 +54,6 @@
     <test.jvmArgs/>
     <!-- The system properties of a profile. -->
     <test.profileArgs/>
-    <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <!-- A selection usually matches in only one module. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- Test tags to leave out. The default is the quick tier; the profiles set it for the other tiers. -->
@@ -279,7 +278,6 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <argLine>-XX:+UseSerialGC -Xshare:auto --enable-native-access=ALL-UNNAMED ${test.jvmArgs} ${test.profileArgs}</argLine>
-          <reportsDirectory>${test.reports}</reportsDirectory>
           <!-- Tests of tag `kernel` run in a guest, see ./dev. -->
           <excludedGroups>kernel,${test.excludedGroups}</excludedGroups>
           <forkCount>${test.forks}</forkCount>

@@ -9,9 +9,11 @@
 root=${root:?}
 
 declare -A job_commands=() running_jobs=()
+# This class enforces real deadlines, so its jobs run last and alone.
+solitary=ExploreTest
 
 # job NAME COMMAND...: adds a job for run_jobs. The command finds its directory in $job_directory. If it records no
-# results there, it counts as one test. A resumed run skips the jobs that had finished.
+# results there, it counts as one test, unless it is a build. A resumed run skips the jobs that had finished.
 job() { [[ -e $(directory_of "$1")/finished ]] || job_commands[$1]=$(printf '%q ' "${@:2}"); }
 
 directory_of() { echo "${results:?}/${1//[^A-Za-z0-9.]/_}"; }
@@ -19,17 +21,19 @@ directory_of() { echo "${results:?}/${1//[^A-Za-z0-9.]/_}"; }
 # Prints the names of the added jobs. A variant, as in "agent [seed 7]", has the duration of the plain job.
 longest_first() {
     printf '%s\n' "${!job_commands[@]}" | LC_ALL=C sort |
-        awk -F '\t' 'NR == FNR { seconds[$2] = $1; next }
-            NF { name = $0; sub(/ \[.*/, "", name); print (name in seconds ? seconds[name] : 60) "\t" $0 }
+        awk -F '\t' -v last="$solitary" 'NR == FNR { seconds[$2] = $1; next }
+            NF { name = $0; sub(/ \[.*/, "", name); print (name ~ last ? -1 : name in seconds ? seconds[name] : 60) "\t" $0 }
         ' "$root/scripts/durations.tsv" - | sort -srn | cut -f 2
 }
 
 # Updates `usage`, the number of busy cores in hundredths, averaged over about three seconds.
 measure_usage() {
-    local user nice system irq softirq busy load now=${EPOCHREALTIME/[.,]/}
+    local user nice system irq softirq busy load now
+    read -r now _ </proc/uptime
+    now=$((10#${now/./}))
     read -r _ user nice system _ _ irq softirq _ </proc/stat
-    busy=$((user + nice + system + irq + softirq)) # in hundredths of a second
-    ((now <= ${measured_at:=$now})) || usage=$(((14 * usage + 1000000 * (busy - was_busy) / (now - measured_at)) / 15))
+    busy=$((user + nice + system + irq + softirq)) # in hundredths of a second, like `now`
+    ((now <= ${measured_at:=$now})) || usage=$(((14 * usage + 100 * (busy - was_busy) / (now - measured_at)) / 15))
     measured_at=$now was_busy=$busy
     read -r load _ </proc/loadavg
     peak_load=$((10#${load/./} > ${peak_load:-0} ? 10#${load/./} : ${peak_load:-0}))
@@ -37,6 +41,12 @@ measure_usage() {
 
 # Prints how many jobs fit into memory, at 2 GB each.
 memory_limit() { awk '$1 == "MemTotal:" { print int($2 / 2e6) + 1 }' /proc/meminfo; }
+
+# has_room NAME: whether the budget allows this job to start now.
+has_room() {
+    local running=${#running_jobs[@]}
+    ((running == 0)) || { [[ $1 != *$solitary* ]] && ((running < limit && (running < cores || usage < 85 * cores))); }
+}
 
 # Runs the added jobs. Succeeds if all of them passed.
 run_jobs() {
@@ -48,7 +58,7 @@ run_jobs() {
     trap stop_jobs HUP INT TERM
     while ((next < ${#queue[@]} || ${#running_jobs[@]} > 0)); do
         measure_usage
-        if ((next < ${#queue[@]} && ${#running_jobs[@]} < limit && (${#running_jobs[@]} < cores || usage < 85 * cores))); then
+        if ((next < ${#queue[@]})) && has_room "${queue[next]}"; then
             start_job "${queue[next++]}"
             usage=$((usage + 50)) # until the average reflects the new job
         fi
@@ -78,7 +88,7 @@ start_job() {
     { time {
         (eval "${job_commands[$1]}")
         echo $? >"$job_directory/status"
-    } >"$job_directory/log" 2>&1; } 2>"$job_directory/time" </dev/null &
+    } >"$job_directory/log" 2>&1; } 2>"$job_directory/time" </dev/null 6<&- &
     running_jobs[$!]=$1
     set +m
 }
@@ -100,9 +110,9 @@ finish_job() {
         record failed "$1" "exit status ${status:-unknown}"
         tail -n 60 "$job_directory/log" >&2
     fi
-    [[ -s $job_directory/results.tsv ]] || record passed "$1"
+    [[ -s $job_directory/results.tsv || $1 == build* ]] || record passed "$1"
     record job "$1" "$((seconds))" "$((user + system))"
     touch "$job_directory/finished"
-    progress "$2 $1, $((seconds)) s: $(count_results "$job_directory/results.tsv" | tail -n 1)"
+    progress "$2 $1, $((seconds)) s: $(count_results "$job_directory/results.tsv" | tail -n 1 | sed 's/^0 passed, 0 failed, 0 skipped/done/')"
     ! count_results "$job_directory/results.tsv" | grep -a ^FAILED >&2
 }

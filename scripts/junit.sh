@@ -41,8 +41,8 @@ plan_tests() {
     read -ra sizes < <(profile_value "$profile" test.profileArgs "$@")
     awk -v tests="${tests:-*Test}" -v groups="$(profile_value "$profile" groups "$@")" \
         -v excluded="$(profile_value "$profile" test.excludedGroups "$@")" -f "$root/scripts/select-tests.awk" \
-        "$root/scripts/durations.tsv" "$results/tests.tsv" >"$results/selected.tsv"
-    [[ -s $results/selected.tsv ]] || record failed "profile $profile $*" "no test matches; long tests need --all"
+        "$root/scripts/durations.tsv" "$results/tests.tsv" >"$results/selected.tsv" ||
+        record failed "profile $profile $*" "a name matches no test of this tier; check its spelling, or add --all"
     while IFS=$'\t' read -r name test; do
         tags=${test#*$'\t'*$'\t'}
         if [[ ${missing_privilege:-} && ,${tags%%$'\t'*}, =~ ,(root|kernel), ]]; then

@@ -31,7 +31,7 @@ run_in_guest() {
         -Dwarren.patience=240 "$@" run /run/guest && return
     ! grep -aq 'guest: Linux' "$job_directory/log" || return
     record_unavailable "$WARREN_GUEST_SUITE guest" "did not boot: $(tail -n 1 "$job_directory/log")"
-    record complete
+    awk -F '\t' '{ print "omitted\t" $1 "\tthe guest did not boot" } END { print "complete" }' "$job_directory/tests.tsv" >>"$job_directory/results.tsv"
 }
 
 # kernel_command [SUITE [-DPROPERTY=VALUE...]]

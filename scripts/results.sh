@@ -28,9 +28,15 @@ progress() { say "$(printf '[%d:%02d]' $((SECONDS / 60)) $((SECONDS % 60))) $1";
 # record FIELD...: adds a line to the results of the current job.
 record() (IFS=$'\t' && echo "$*" >>"${job_directory:?}/results.tsv")
 
-# record_unavailable NAME REASON: for a check that cannot run on this machine. That is a failure in CI.
+# record_unavailable NAME REASON: for a check that cannot run on this machine. Only the default tier may skip it, and not in CI.
 record_unavailable() {
-    if in_ci; then record failed "$@"; else record skipped "$@"; fi
+    if in_ci || [[ ${tier:-} != ci ]]; then record failed "$@"; else record skipped "$@"; fi
+}
+
+# Two runs would replace each other's classes and results. The jobs do not inherit the lock.
+lock_checkout() {
+    need_commands flock
+    { exec 6<"$root" && flock --nonblock 6; } || die "another test run is using $root"
 }
 
 # counted COMMAND...: runs a command that adds jobs, then the jobs, and prints the summary, which decides the exit status.
@@ -39,9 +45,10 @@ counted() {
     : "${WARREN_SEED:=$(commit_seed)}"
     # libFuzzer takes 0 as a request for a random seed.
     [[ $WARREN_SEED =~ ^[1-9][0-9]{0,9}$ ]] || die "WARREN_SEED must be a positive number of at most 10 digits"
+    lock_checkout
     [[ -e $results/resumable ]] || rm -rf "$results"
     rm -rf "$job_directory"
-    { mkdir -p "$job_directory" && : >"$job_directory/results.tsv"; } || exit 1
+    { mkdir -p "$job_directory" && : >"$job_directory/results.tsv"; } || die "cannot write $results; did root run the tests here?"
     say "WARREN_SEED=$WARREN_SEED; the output of each job is in $results"
     if "$@"; then
         run_jobs

@@ -11,6 +11,7 @@ soaks=(packages upgrades arm64 kernels nft docker large seeds explore fuzz alone
 soak_command() {
     local results=$root/target/soak-results/${1:-whole} inputs earlier_inputs='' earlier_seed=''
     [[ $# == 0 || " ${soaks[*]} " == *" $1 "* ]] || die "unknown soak $1; choose from: ${soaks[*]}"
+    lock_checkout
     inputs=$({ echo "$*" && source_files -print0 | LC_ALL=C sort -z | xargs -0 sha256sum; } | sha256sum | cut -d ' ' -f 1)
     [[ ! -e $results/resumable ]] || read -r earlier_inputs earlier_seed <"$results/resumable"
     if [[ $inputs == "$earlier_inputs" && ${WARREN_SEED:=$earlier_seed} == "$earlier_seed" ]]; then
@@ -40,28 +41,30 @@ classes_with() {
 # soak_seeds REGEX: every class that reads the seed, with 50 consecutive seeds.
 soak_seeds() {
     local seed classes
-    classes=$(classes_with '"warren[.]seed"|extends TwoPermanentNodes' "$1" | grep -v ExploreTest | paste -sd ,)
+    classes=$(classes_with '"warren[.]seed"|extends TwoPermanentNodes' "$1" | grep -v ExploreTest |
+        grep -Fxf <(awk -F '\t' '$3 !~ /kernel|soak/ { print $1 }' "$results/tests.tsv") | paste -sd ,)
     for ((seed = WARREN_SEED; seed < WARREN_SEED + 50; seed++)); do
         plan_tests "seed $seed" ci -Dtest="${classes:-none}" -Dtest.excludedGroups=kernel,soak -Dwarren.seed="$seed"
     done
 }
 
-# The scenarios have real deadlines, so they run one at a time.
 soak_explore() {
     local seed
     for ((seed = WARREN_SEED; seed < WARREN_SEED + 50; seed++)); do
         plan_tests "seed $seed" benchmark -Dtest=ExploreTest#newScenariosPass -Dwarren.seed="$seed"
-        run_jobs
     done
 }
 
-# soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture.
+# soak_alone REGEX: each test in a JVM of its own, for the classes whose tests share a fixture. Each round runs one test
+# of each class, because several copies of a large fixture would overload the machine.
 soak_alone() {
-    local class method
-    while read -r class method; do
-        plan_tests "${class##*.}#$method alone" ci -Dtest="$class#$method" -Dtest.excludedGroups=
-    done < <(awk -F '\t' '$3 !~ /kernel|soak/ { print $1, $2 }' "$results/tests.tsv" |
-        grep -Ff <(classes_with '@BeforeAll|PER_CLASS' "$1" | sed 's/$/ /'))
+    local round test current=1
+    while read -r round test; do
+        ((round == current)) || run_jobs
+        current=$round
+        plan_tests "${test##*.} alone" ci -Dtest="$test" -Dtest.excludedGroups=
+    done < <(awk -F '\t' '$3 !~ /kernel|soak/ { print ++count[$1], $1 "#" $2 }' "$results/tests.tsv" |
+        grep -Ff <(classes_with '@BeforeAll|PER_CLASS' "$1" | sed 's/$/#/') | sort -n)
 }
 
 soak_large() { plan_tests large large; }

@@ -21,7 +21,7 @@ unpack_kernel() {
 # Some virtual machines have a /dev/kvm without hardware support, on which a stock kernel hangs.
 kvm_works() {
     [[ ${WARREN_GUEST_KVM:-} != off ]] && grep -qwE 'vmx|svm' /proc/cpuinfo &&
-        "$qemu" -accel kvm -cpu host -nodefaults -display none -S -monitor stdio <<<quit >/dev/null 2>&1
+        timeout --foreground 20 "$qemu" -accel kvm -cpu host -nodefaults -display none -S -monitor stdio <<<quit >/dev/null 2>&1
 }
 
 # Prints QEMU's options for the processor and its clock.

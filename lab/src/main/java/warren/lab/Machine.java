@@ -43,7 +43,7 @@ public final class Machine implements AutoCloseable {
             echo ready
             read -r _ || true
             # The shell reaps what it kills. Processes that the kernel reaps add to no test's CPU time.
-            while kill -KILL -1 2>/dev/null; do sleep 0.02; done
+            for _ in $(seq 100); do kill -KILL -1 2>/dev/null || break; sleep 0.02; done
             """;
 
     private final String name;

@@ -16,7 +16,7 @@ final class DevScripts {
             ready() { :; }
             ready_for_tests() { :; }
             need_commands() { :; }
-            compile_tests() { cp list "$results/tests.tsv"; }
+            build_and_list() { cp list "$results/tests.tsv"; }
             sleep() { command sleep 0.02; }
             eval "$2"
             """;

@@ -60,6 +60,19 @@ final class JobSchedulingTest {
     }
 
     @Test
+    void theGeneratedScenariosRunLastAndAlone() {
+        assertEquals(
+                "other other 1 1 2 2\nexit 0",
+                dev.summary(
+                        """
+                        note() { echo $1 >>ran; command sleep 0.2; echo $1 >>ran; }
+                        for seed in 1 2; do job "ExploreTest [$seed]" note $seed; done
+                        job other note other
+                        run_jobs && xargs <ran
+                        """));
+    }
+
+    @Test
     void anInterruptionEndsEveryProcessOfAJob() {
         dev.run("job a flock lock sh -c \"kill $$; sleep 600\"; run_jobs");
         assertEquals("exit 0", dev.summary("test -e lock && flock --timeout 60 lock true"));

@@ -40,8 +40,9 @@ final class RecoveryTable {
         }
     }
 
-    /// Says why a measurement has no result.
-    void reportFailure(List<Promise> promises, Throwable cause) {
+    /// Counts the promises as missed, even those that the trial had measured before it failed.
+    synchronized void reportFailure(List<Promise> promises, Throwable cause) {
+        promises.forEach(measured::remove);
         progress.accept(promises.stream().map(Promise::label).toList() + " failed: " + cause);
     }
 

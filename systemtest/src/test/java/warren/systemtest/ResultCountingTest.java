@@ -18,7 +18,7 @@ final class ResultCountingTest {
             mkdir -p bin systemtest
             printf '#!/bin/bash\\n%s\\n' "$program" | tee bin/java >systemtest/guest
             chmod +x bin/java systemtest/guest
-            JAVA_HOME=$root
+            JAVA_HOME=$root tier=${tier:-ci}
             nft_directory() { :; }
             printf 'warren.systemtest.ATest\\ta\\t%s\\tid\\n' "$tag" >list
             plan() { job other true; compile_tests; plan_tests '' ci; }
@@ -50,7 +50,7 @@ final class ResultCountingTest {
 
     @Test
     void aRunWithoutTestsFails() {
-        assertEquals("0 passed, 0 failed, 0 skipped\nexit 1", dev.summary("counted true"));
+        assertEquals("0 passed, 0 failed, 0 skipped\nexit 1", dev.summary("counted compile_tests"));
     }
 
     @Test
@@ -67,14 +67,24 @@ final class ResultCountingTest {
     }
 
     @Test
-    void aGuestThatDoesNotBootFailsInCiAndIsSkippedElsewhere() {
+    void aGuestThatDoesNotBootIsSkippedOnlyInTheDefaultTierOutsideCi() {
         String script = "tag=kernel program='echo no QEMU; false'\n" + ONE_TEST;
-        String line = " bookworm guest: did not boot: no QEMU\n";
+        String reason = " bookworm guest: did not boot: no QEMU\n";
+        String count = "SKIPPED 1 tests: the guest did not boot\n";
+        String failure = count + "FAILED" + reason + "1 passed, 1 failed, 1 skipped\nexit 1";
+        assertEquals(failure, dev.summary(script));
+        assertEquals(failure, dev.summary("CI=false tier=all " + script));
         assertEquals(
-                "FAILED" + line + "1 passed, 1 failed, 0 skipped\nexit 1", dev.summary(script));
-        assertEquals(
-                "SKIPPED" + line + "1 passed, 0 failed, 1 skipped\nexit 0",
+                "SKIPPED" + reason + count + "1 passed, 0 failed, 2 skipped\nexit 0",
                 dev.summary("CI=false " + script));
+    }
+
+    @Test
+    void aSecondRunInTheSameCheckoutIsRefused() {
+        assertEquals(
+                "1 passed, 0 failed, 0 skipped\nexit 0",
+                dev.summary(
+                        "second() { counted true 2>&1 | grep 'another test run'; }; counted job a second"));
     }
 
     @Test

@@ -50,10 +50,10 @@ final class TestTiersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"neTest", "OneTest#long", "OneTest#pla"})
+    @CsvSource({"neTest", "OneTest#long", "OneTest#pla", "'OneTest,Typo'"})
     void aSelectionThatMatchesNothingFails(String selection) {
         String summary = dev.summary(TESTS + "counted test_command -Dtest=" + selection);
-        assertTrue(summary.contains("no test matches") && summary.endsWith("exit 1"), summary);
+        assertTrue(summary.contains("matches no test") && summary.endsWith("exit 1"), summary);
     }
 
     @ParameterizedTest
@@ -64,6 +64,32 @@ final class TestTiersTest {
         assertTrue(summary.contains("SKIPPED 2 tests: " + reason), summary);
         assertTrue(summary.endsWith(" skipped\nplain\nexit 0"), summary);
         assertEquals(1, dev.run(script).exit());
+    }
+
+    /// @param jobs a regular expression for the sorted names
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "test_command --quick | quick",
+                "test_command | ci linters",
+                "test_command --all | all fuzzing linters no-fast-path the .deb( tunnel){3}",
+                "test_command --all -Dtest=OneTest | all",
+                "run_soaks nft | nft nft nft",
+                "run_soaks kernels | all all all two guests.*",
+                "run_soaks docker | oldest-docker"
+            })
+    void eachCommandPlansItsProfilesAndChecks(String command, String jobs) {
+        String stubs =
+                """
+                for stub in is_root unshare compile_tests run_jobs; do eval "$stub() { :; }"; done
+                job() { echo "$1"; }
+                plan_tests() { echo "$2"; }
+                plan_linters() { echo linters; }
+                plan_fuzzing() { echo fuzzing; }
+                """;
+        String planned = dev.run(stubs + command + " | LC_ALL=C sort | xargs").out().strip();
+        assertTrue(planned.matches(jobs), planned);
     }
 
     /// Maven always excludes the tests that need a guest.
