@@ -29,7 +29,6 @@ import warren.lab.WarrenNode;
 @Tag("root")
 @Tag("docker")
 @Scenario
-@Tag("long")
 final class BugReportTest {
     private static final String PASSWORD = "hunter2hunter2";
     private static final String SHARED = "sharedvalue";
@@ -137,6 +136,7 @@ final class BugReportTest {
     /// The password was wrapped onto a line of its own, which the agent's error message quotes.
     @Test
     @Order(2)
+    @Tag("long")
     void describesANodeWhoseAgentCannotStart() {
         node.stopAgent("TERM");
         node.configure("proxy = http://me:", PASSWORD + "@10.9.0.9:3128");

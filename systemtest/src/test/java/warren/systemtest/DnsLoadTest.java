@@ -28,7 +28,7 @@ import warren.lab.UpstreamDns;
 final class DnsLoadTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
     private static final int LOOKUPS = Integer.getInteger("warren.lookups", 2_000);
-    private static final int BATCH = 2_500;
+    private static final int BATCH = 1_000;
     private static final int CONTAINERS = Integer.getInteger("warren.containers", 25);
 
     @AutoClose private final DockerCluster cluster = new DockerCluster(Dist.launcher());

@@ -218,6 +218,7 @@ final class DockerNetworkTest {
     }
 
     @Test
+    @Tag("long")
     void containersWorkAndDockerWaitsWhileTheAgentIsDown() {
         run(onA, "web");
         a.stopAgent("KILL");
@@ -235,6 +236,7 @@ final class DockerNetworkTest {
     }
 
     @Test
+    @Tag("long")
     void aKilledDockerRestoresOrCleansUpItsContainers() {
         run(onA, "web");
         run(onA, "always", "--restart=always");

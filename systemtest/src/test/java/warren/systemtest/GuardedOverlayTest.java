@@ -140,6 +140,22 @@ final class GuardedOverlayTest {
         outsider.sh("ip addr flush dev lo scope global");
     }
 
+    /// The resolver's address is on the host, and a neighbour may send to any address.
+    @Test
+    void anOutsiderCannotQueryTheResolver() {
+        String[] query = "dig +short +time=1 +tries=1 @169.254.1.1 ca".split(" ");
+        a.await("it answers a container", _ -> a.inContainer("ca", query).out().contains(CA));
+        outsider.sh("ip route replace 169.254.1.1 via 10.9.0.1");
+        assertEquals(9, outsider.run(query).exit(), "dig's status for no reply");
+    }
+
+    @Test
+    void aContainerReachesNoNodeAddress() {
+        long before = arrived();
+        List.of(nodeA, nodeB).forEach(it -> a.inContainer("ca", "ping", "-c1", SHORT_WAIT, it));
+        assertEquals(before, arrived());
+    }
+
     @Test
     void membersCannotReachANodesLanOrBridges() {
         long before = echoes(a, "lan");

@@ -17,7 +17,7 @@ import warren.lab.WarrenNode;
 
 /// A larger cluster: it is formed, one node is killed, the network is partitioned and healed, and
 /// all nodes are killed and restarted. No node is configured manually. There are six nodes by
-/// default; the property `warren.nodes` sets another number, as `./dev test --all` and
+/// default; the property `warren.nodes` sets another number, as `./dev soak large` and
 /// `./dev bench nodes` do. The test prints how long each step took and what a node costs.
 ///
 /// All steps use one cluster, in order, so each also tests that the cluster survived the step

@@ -21,8 +21,7 @@ import warren.lab.WarrenNode;
 /// Follows the README's quick start on two Docker hosts that have the `.deb` installed. The second
 /// is behind a firewall that filters WireGuard.
 ///
-/// `systemtest/packages quick-start` runs it. Its name keeps it out of Maven's runs, which have no
-/// package.
+/// `./dev soak packages` runs it. Its name keeps it out of other runs, which have no package.
 @Tag("root")
 final class PackagedQuickStart {
     private static final String LAUNCHER = "/usr/bin/warren";

@@ -171,6 +171,7 @@ final class VxlanTest {
     /// Newer kernels also send from the last port of the range, and peers drop 1024 as
     /// unprivileged.
     @Test
+    @Tag("long")
     void aDeviceWithTheSourcePortsOfTheLastReleaseIsReplaced() {
         String settings =
                 "address %s type vxlan id %s".formatted(device("link/ether"), device("vxlan id"));
@@ -289,6 +290,7 @@ final class VxlanTest {
     }
 
     @Test
+    @Tag("long")
     void usesTheTunnelWhenVxlanIsBlocked() {
         b.machine()
                 .sh(

@@ -2,6 +2,7 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,13 @@ final class WebTest {
             assertEquals("403", status(wrong + path));
             assertEquals("403", status(wrong.replaceFirst("0{32}/", "") + path));
         }
+    }
+
+    @Test
+    void forbidsForeignContent() {
+        String headers = status(page.url(), "--dump-header", "-");
+        assertTrue(
+                headers.matches("(?si).*\ncontent-security-policy: default-src 'none'.*"), headers);
     }
 
     @Test

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.lab.Command;
 
 /// The generators of `systemtest/wire-samples` use internal classes, and Maven does not compile
 /// them.
+@Tag("long")
 final class WireSamplesScriptTest {
     @Test
     void thisBuildWritesEverySampleThatTheLastReleaseHas(@TempDir Path output) {

@@ -16,6 +16,7 @@ import warren.linux.testing.Programs;
 
 /// The real tunnel carries traffic although both optional libraries are unusable.
 @Tag("root")
+@Tag("long")
 final class BrokenLibraryTest {
     private static final String CRASH = "{ return *(volatile int *) 0; }";
 

@@ -23,6 +23,7 @@ import warren.tunnel.device.Queues;
 /// How tunnel processes start, follow their interface, and exit.
 @Tag("root")
 @Timeout(120)
+@Tag("long")
 class LifecycleTest {
     private TestNode node;
 

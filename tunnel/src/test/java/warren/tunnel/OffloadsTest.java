@@ -73,6 +73,7 @@ class OffloadsTest {
     @ValueSource(ints = {1280, 9000})
     @Tag("root")
     @Timeout(120)
+    @Tag("long")
     void twoWarrenTunnelsInteroperate(int mtu) throws Exception {
         try (TestPair pair = new TestPair()) {
             pair.a.startTunnel(TestPair.TUNNEL, Queues.VARIABLE + "=shared");
@@ -86,6 +87,7 @@ class OffloadsTest {
     @Test
     @Tag("root")
     @Timeout(120)
+    @Tag("long")
     void smallUnderlayMtuFragmentsStreams() throws Exception {
         try (TestPair pair = new TestPair()) {
             pair.a.startTunnel(TestPair.TUNNEL);

@@ -23,6 +23,7 @@ import warren.lab.Nat;
 @Tag("root")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class RelayTest {
     private static final String RECEIVED = "wg show wtn0 transfer | cut -f 2";
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /// The tunnel never carries its own datagrams, whatever addresses and routes the hosts have.
 @Tag("root")
 @Timeout(120)
+@Tag("long")
 class TunnelRoutesTest {
     /// Far more than a few pings and handshakes need. A routing loop exceeds it at once.
     private static final long MAX_BYTES = 20_000;

@@ -37,7 +37,7 @@ import warren.linux.route.LinkSettings;
 @ExtendWith(FastCurves.class)
 @Tag("scalable")
 class AgentsTest {
-    /// Must be even. `./dev test --all` uses a hundred.
+    /// Must be even. `./dev soak large` uses a hundred.
     private static final int SIZE = Integer.getInteger("warren.agents", 16);
 
     private static final long SEED = 7;

@@ -14,12 +14,8 @@ import warren.lab.WarrenNode;
 /// must undo its changes, except that this extension removes its containers.
 final class KernelPair implements BeforeEachCallback, AfterEachCallback {
     private record Cluster(Lan lan, WarrenNode alpha, WarrenNode beta) implements AutoCloseable {
-        static Cluster start() {
-            Lan lan = new Lan();
-            Cluster cluster = new Cluster(lan, node(lan, "alpha", 1), node(lan, "beta", 2));
-            cluster.alpha.init();
-            cluster.beta.join(cluster.alpha);
-            return cluster;
+        Cluster(Lan lan) {
+            this(lan, node(lan, "alpha", 1), node(lan, "beta", 2));
         }
 
         private static WarrenNode node(Lan lan, String name, int host) {
@@ -51,8 +47,13 @@ final class KernelPair implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        cluster =
-                store(context).computeIfAbsent(Cluster.class, _ -> Cluster.start(), Cluster.class);
+        cluster = store(context).get(Cluster.class, Cluster.class);
+        if (cluster == null) {
+            cluster = new Cluster(new Lan());
+            store(context).put(Cluster.class, cluster);
+            cluster.alpha.init();
+            cluster.beta.join(cluster.alpha);
+        }
     }
 
     @Override

@@ -31,6 +31,7 @@ import warren.net.DeviceConfig;
 
 /// The contract against the real device, in a network namespace of the test.
 @Tag("root")
+@Tag("long")
 class UserspaceTunnelTest extends TunnelContract {
     @TempDir static Path directory;
 
