@@ -4,6 +4,7 @@ package warren.wireguard;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.net.Endpoint;
 
 /// The sessions of a peer, kept so that a renewal loses no packets in flight. Sending always uses
 /// `current`; receiving accepts all of them.
@@ -22,6 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// within a round trip, as they do during key rotation. So two more sessions stay open for
 /// receiving, until a packet arrives with another one: `lastReceived` and `superseded`.
 ///
+/// If the peer's initiation arrives before its response, the handshakes have usually crossed. But
+/// if
+/// the two messages took different paths, the peer may have responded first, and then have
+/// forgotten
+/// its sessions to try a faster path. So in that case we send with the peer's session as soon as
+/// the
+/// peer uses it, and our own session waits in `next` for the same proof.
+///
 /// `current` and `lastReceived` are read without a lock; changes are guarded by `this`.
 final class KeypairSlots {
     private @Nullable Keypair previous;
@@ -39,11 +48,28 @@ final class KeypairSlots {
     /// The sessions that the fields above refer to.
     private final List<Keypair> open = new ArrayList<>();
 
+    /// The last session that the peer has initiated since our last initiation.
+    private @Nullable Keypair rival;
+
+    private @Nullable Endpoint rivalSource;
+
     @Nullable Keypair current() {
         return current;
     }
 
-    synchronized void addInitiated(Keypair keypair) {
+    synchronized void sentInitiation() {
+        rival = null;
+    }
+
+    /// Whether a handshake of the peer has begun and finished since our last initiation.
+    synchronized boolean isOvertaken() {
+        return rival != null && rival == current;
+    }
+
+    synchronized void addInitiated(Keypair keypair, Endpoint source) {
+        if (source.equals(rivalSource)) {
+            rival = null;
+        }
         open.add(keypair);
         superseded = current;
         previous = next == null ? current : next;
@@ -52,16 +78,18 @@ final class KeypairSlots {
         closeUnused();
     }
 
-    synchronized void addResponded(Keypair keypair) {
+    synchronized void addResponded(Keypair keypair, Endpoint source) {
         open.add(keypair);
         previous = null;
         next = keypair;
+        rival = keypair;
+        rivalSource = source;
         closeUnused();
     }
 
     /// Notes that a packet was received with `keypair`.
     ///
-    /// @return whether that made it the current one
+    /// @return whether that confirmed the session in `next`
     boolean confirm(Keypair keypair) {
         return lastReceived != keypair && recordReceived(keypair);
     }
@@ -77,6 +105,11 @@ final class KeypairSlots {
             previous = current;
             current = keypair;
             next = null;
+        } else if (keypair == rival && keypair == previous) {
+            rival = null;
+            superseded = current;
+            next = current;
+            current = keypair;
         }
         closeUnused();
         return confirmed;
@@ -93,6 +126,7 @@ final class KeypairSlots {
         next = null;
         lastReceived = null;
         superseded = null;
+        rival = null;
         closeUnused();
     }
 

@@ -259,6 +259,10 @@ public final class Peer {
         return handshake;
     }
 
+    KeypairSlots slots() {
+        return slots;
+    }
+
     PeerTimers timers() {
         return timers;
     }
@@ -274,7 +278,7 @@ public final class Peer {
 
     /// Notes that we have answered an initiation.
     void responded(Keypair keypair, Arrival arrival) {
-        slots.addResponded(keypair);
+        slots.addResponded(keypair, arrival.source());
         sessionBegun(MessageLayout.INITIATION_LENGTH, arrival);
         timers.sentHandshake(arrival.nowNanos());
     }
@@ -282,7 +286,7 @@ public final class Peer {
     /// Notes that our initiation was answered. We must send something at once: it tells the
     /// responder that the initiator has the keys.
     void completed(Keypair keypair, Arrival arrival) {
-        slots.addInitiated(keypair);
+        slots.addInitiated(keypair, arrival.source());
         sessionBegun(MessageLayout.RESPONSE_LENGTH, arrival);
         handshakeCompleted(keypair);
         sendKeepalive(arrival.outbox());

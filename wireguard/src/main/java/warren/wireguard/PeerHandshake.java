@@ -112,6 +112,7 @@ final class PeerHandshake {
             return;
         }
         outgoing = begun;
+        peer.slots().sentInitiation();
         nextInitiation.set(nowNanos + ProtocolConstants.REKEY_TIMEOUT);
         cookie.addMacs(begun.message(), MessageLayout.INITIATION_MAC1, nowNanos);
         peer.timers().jitter(device.jitterNanos());
@@ -154,7 +155,7 @@ final class PeerHandshake {
     /// @return null if finished, else the reason it was not
     synchronized @Nullable Drop complete(IndexTable.Entry entry, byte[] response, Arrival arrival) {
         OutgoingInitiation begun = outgoing;
-        if (begun == null || begun.entry != entry) {
+        if (begun == null || begun.entry != entry || peer.slots().isOvertaken()) {
             return Drop.UNEXPECTED;
         }
         TransportKeys keys = begun.accept(response, arrival.self(), preshared);

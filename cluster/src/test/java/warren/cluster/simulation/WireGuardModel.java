@@ -113,6 +113,8 @@ public final class WireGuardModel<E> {
     private @Nullable Session previous;
     private @Nullable Session lastReceived;
     private @Nullable Session superseded;
+    private @Nullable Handshake rival;
+    private @Nullable E rivalSource;
 
     // These deadlines are those of `PeerTimers`.
     private long retryNanos = NEVER;
@@ -244,14 +246,19 @@ public final class WireGuardModel<E> {
         }
         previous = null;
         next = new Session(handshake, false, nowNanos);
+        rival = handshake;
+        rivalSource = from;
         authenticated(from, nowNanos);
         transmit(from, new Message(Type.RESPONSE, handshake, RESPONSE_SIZE, null), nowNanos);
         return true;
     }
 
     private boolean onResponse(E from, Handshake handshake, long nowNanos) {
-        if (handshake != initiated) {
+        if (handshake != initiated || matches(current, rival)) {
             return false;
+        }
+        if (from.equals(rivalSource)) {
+            rival = null;
         }
         initiated = null;
         superseded = current;
@@ -276,6 +283,11 @@ public final class WireGuardModel<E> {
         if (confirms) {
             previous = current;
             establish(session, nowNanos);
+        } else if (message.handshake == rival && matches(previous, rival)) {
+            rival = null;
+            superseded = current;
+            next = current;
+            current = session;
         }
         if (!renewedOnReceive && current.needsRenewal(REKEY_AFTER_RECEIVING, nowNanos)) {
             renewedOnReceive = true;
@@ -300,7 +312,7 @@ public final class WireGuardModel<E> {
         return null;
     }
 
-    private static boolean matches(@Nullable Session session, Handshake handshake) {
+    private static boolean matches(@Nullable Session session, @Nullable Handshake handshake) {
         return session != null && session.handshake == handshake;
     }
 
@@ -355,6 +367,7 @@ public final class WireGuardModel<E> {
     }
 
     private void initiate(long nowNanos) {
+        rival = null;
         initiated = new Handshake(nowNanos + host.skewNanos());
         jitterNanos = (Integer.toUnsignedLong(random.nextInt()) * MAX_JITTER) >>> Integer.SIZE;
         nextInitiationNanos = nowNanos + REKEY_TIMEOUT;
