@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import warren.agent.map.PathSnapshot;
+import warren.cluster.simulation.WireGuardModel;
 import warren.net.IpAddress;
 
 /// The part of `./dev explore` that concerns path selection, on virtual time. A seed picks three or
@@ -174,8 +175,8 @@ final class PathScenario {
             case DROP_WIREGUARD -> wireguard;
             case DROP_HANDSHAKES ->
                     wireguard
-                            && (size == SimulatedLink.INITIATION_SIZE
-                                    || size == SimulatedLink.RESPONSE_SIZE);
+                            && (size == WireGuardModel.INITIATION_SIZE
+                                    || size == WireGuardModel.RESPONSE_SIZE);
             case DROP_LARGE -> size > 540;
             case HEAVY_LOSS -> chance(70);
         };

@@ -55,6 +55,10 @@ final class SimulatedInternet {
         this.random = random;
     }
 
+    Random random() {
+        return random;
+    }
+
     /// A random delay below this bound.
     long jitter(long boundNanos) {
         return random.nextLong(boundNanos);

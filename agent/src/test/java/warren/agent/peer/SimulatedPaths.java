@@ -18,6 +18,7 @@ import warren.agent.store.TestNodes;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.probe.Probe;
+import warren.cluster.simulation.WireGuardModel;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
@@ -51,7 +52,7 @@ final class SimulatedPaths {
     private final Map<NodeId, Endpoint> forwarded = new HashMap<>();
 
     /// The sessions whose handshake this node's relay has seen. It can forward no others.
-    private final Set<SimulatedLink.Session> sessions = new HashSet<>();
+    private final Set<WireGuardModel.Handshake> sessions = new HashSet<>();
 
     /// When this node's relay runs; 0 until a member registers.
     private long relayNanos;
@@ -516,7 +517,7 @@ final class SimulatedPaths {
                         });
     }
 
-    private void transmit(NodeId peer, Endpoint to, SimulatedLink.Message message) {
+    private void transmit(NodeId peer, Endpoint to, WireGuardModel.Message message) {
         BiConsumer<SimulatedPaths, Endpoint> arrive =
                 (node, from) -> {
                     if (isRelay(to)) {
@@ -533,14 +534,14 @@ final class SimulatedPaths {
         }
     }
 
-    private void forward(NodeId sender, NodeId to, Endpoint from, SimulatedLink.Message message) {
+    private void forward(NodeId sender, NodeId to, Endpoint from, WireGuardModel.Message message) {
         Endpoint target = forwarded.get(to);
         if (target == null || !from.equals(forwarded.get(sender))) {
             return;
         }
-        if (message.type() == SimulatedLink.Type.INITIATION) {
-            sessions.add(message.session());
-        } else if (!sessions.contains(message.session())) {
+        if (message.type() == WireGuardModel.Type.INITIATION) {
+            sessions.add(message.handshake());
+        } else if (!sessions.contains(message.handshake())) {
             return;
         }
         BiConsumer<SimulatedPaths, Endpoint> arrive =
