@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import warren.control.ControlClient;
+import warren.control.LeaveRequest;
 import warren.lab.Await;
 import warren.lab.Machine;
 import warren.lab.Running;
@@ -43,17 +44,19 @@ class KernelPortsTest {
     @Test
     void noSocketGetsTheTunnelsPortByChance() {
         WarrenNode seed = pair.alpha();
-        WarrenNode node = pair.beta();
-        Machine machine = node.machine();
-        String range = machine.sh("sysctl -n net.ipv4.ip_local_port_range").strip();
+        Machine machine = pair.lan().machine("newcomer", 4);
+        WarrenNode node = new WarrenNode(machine, System.getProperty("warren.launcher"));
+        machine.write("/etc/warren/agent.conf", "tunnel = kernel\n");
         machine.sh("sysctl -qw net.ipv4.ip_local_port_range='51819 51826'");
+        node.join(seed);
         assertOwnsItsPorts(node, seed);
 
         machine.reboot();
         machine.sh("echo >/proc/sys/net/ipv4/ip_local_reserved_ports");
         node.startAgent();
         assertOwnsItsPorts(node, seed);
-        machine.sh("sysctl -qw net.ipv4.ip_local_port_range='" + range + "'");
+        node.ask(agent -> agent.leave(new LeaveRequest(false)));
+        node.stopAgent("TERM");
     }
 
     private static void assertOwnsItsPorts(WarrenNode node, WarrenNode peer) {

@@ -4,7 +4,6 @@ package warren.agent.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ class KernelWebSocketTest {
 
     @Test
     @Tag("soak")
-    void aNodeWithoutUdpReachesEveryMember() throws IOException {
+    void aNodeWithoutUdpReachesAnOldMemberAndAnotherClient() throws IOException {
         String launcher = System.getProperty("warren.launcher");
         WarrenNode entry = node("entry", 1, launcher, "websocket = 443");
         WarrenNode old = node("old", 2, System.getProperty("warren.previous"), "");
@@ -29,24 +28,31 @@ class KernelWebSocketTest {
         WarrenNode second = node("second", 4, launcher, "");
         entry.initEntryPoint(443);
         old.join(entry);
-        for (WarrenNode node : List.of(blocked, second)) {
-            // The second node passes probes, and drops only WireGuard.
-            String match = node == second ? "@th,64,32 { 0x01000000, 0x02000000, 0x04000000 }" : "";
-            node.machine()
-                    .sh(
-                            "nft 'table inet office { chain outbound { type filter hook postrouting priority 0;"
-                                    + " oifname eth0 meta l4proto udp "
-                                    + match
-                                    + " drop; }; }'");
-            node.joinByInvitation(entry);
-        }
+        joinWithoutUdp(blocked, entry, "");
+        // The second node passes probes, and drops only WireGuard.
+        joinWithoutUdp(second, entry, "@th,64,32 { 0x01000000, 0x02000000, 0x04000000 }");
 
         entry.container("c", "10.100.0.2");
         old.container("c", "10.100.0.3");
         second.container("c", "10.100.0.4");
-        blocked.container("c", "10.100.0.5");
+        assertReachesOverWebSocket(blocked, "10.100.0.2", "10.100.0.3", "10.100.0.4");
+    }
 
-        for (String address : List.of("10.100.0.2", "10.100.0.3", "10.100.0.4")) {
+    /// @param match an nft expression that limits which UDP packets the node's firewall drops
+    private static void joinWithoutUdp(WarrenNode node, WarrenNode entry, String match) {
+        node.machine()
+                .sh(
+                        "nft 'table inet office { chain outbound { type filter hook postrouting priority 0;"
+                                + " oifname eth0 meta l4proto udp "
+                                + match
+                                + " drop; }; }'");
+        node.joinByInvitation(entry);
+    }
+
+    private static void assertReachesOverWebSocket(WarrenNode blocked, String... addresses)
+            throws IOException {
+        blocked.container("c", "10.100.0.5");
+        for (String address : addresses) {
             blocked.awaitPing("c", address);
             blocked.inContainer("c", "ping", "-c1", "-w60", "-s20000", address).orFail();
         }
@@ -57,7 +63,7 @@ class KernelWebSocketTest {
     }
 
     @Test
-    void aNodeLeavesAFilteredPathAndReturnsWhenTheFilterIsRemoved() throws IOException {
+    void nodesUseWebSocketOnlyWhileUdpIsFilteredOrBlocked() throws IOException {
         String launcher = System.getProperty("warren.launcher");
         try (Office office = Office.on(lan, 1)) {
             WarrenNode entry = node("entry", 1, launcher, "websocket = 443");
@@ -85,6 +91,10 @@ class KernelWebSocketTest {
                             "nft 'table inet udp_only { chain forward { type filter hook forward"
                                     + " priority 0; meta l4proto tcp drop; }; }'");
             client.assertReaches("c", "10.100.0.2");
+
+            WarrenNode blocked = node("blocked", 3, launcher, "");
+            joinWithoutUdp(blocked, entry, "");
+            assertReachesOverWebSocket(blocked, "10.100.0.2", "10.100.0.3");
         }
     }
 
