@@ -8,9 +8,12 @@
 find_jdk() {
     for jdk_home in "${WARREN_JAVA_HOME:-}" "${JAVA_HOME:-}" \
         /usr/lib/jvm/*25* /opt/*jdk*25* /opt/java/* "${HOME:-/root}"/.sdkman/candidates/java/25* \
-        "${HOME:-/root}"/.jdks/*25* "${WARREN_JDK_CACHE:-/var/cache/warren}"/jdk-25* \
-        "${XDG_CACHE_HOME:-${HOME:-/root}/.cache}"/warren/jdk-25*; do
+        "${HOME:-/root}"/.jdks/*25*; do
         is_jdk_25 "$jdk_home" "$1" && return 0
+    done
+    # A cache also holds the downloads of earlier pins, which lack security fixes.
+    for jdk_home in "${WARREN_JDK_CACHE:-/var/cache/warren}" "${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/warren"; do
+        [ -d "$jdk_home" ] && jdk_home=$jdk_home/$(newest_jdk_in "$jdk_home") && is_jdk_25 "$jdk_home" "$1" && return 0
     done
     jdk_home=$(command -v java) && jdk_home=$(readlink -f "$jdk_home") && jdk_home=${jdk_home%/bin/java} &&
         is_jdk_25 "$jdk_home" "$1"
@@ -23,6 +26,9 @@ require_jdk() {
         exit 1
     }
 }
+
+# The names are like jdk-25.0.5_7 and jdk-25.0.5.1_2, with the build number after the underscore.
+newest_jdk_in() (cd "$1" 2>/dev/null && printf '%s\n' jdk-25* | sort -t _ -k 1,1Vr -k 2,2nr | head -n 1)
 
 is_jdk_25() {
     [ -n "$1" ] && [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 1

@@ -149,6 +149,18 @@ final class JdkDownloadTest {
                         .formatted(installedVersion, vendor);
     }
 
+    @ParameterizedTest
+    @CsvSource({"25.0.1_8, 25.0.5_7", "25.0.5_7, 25.0.5.1_2", "25.0.9_7, 25.0.10_2"})
+    void theNewestDownloadIsUsed(String older, String newer) throws Exception {
+        String script =
+                """
+                mkdir -p cache
+                for version in %s %s; do cp -r fixture cache/jdk-$version; done
+                require_jdk java; echo ${jdk_home##*/jdk-}
+                """;
+        assertEquals(newer, shell.succeed(script.formatted(older, newer)));
+    }
+
     @Test
     void fallsBackToWget() throws Exception {
         assumeTrue(Files.exists(directory.resolve("bin/wget")), "needs wget");
