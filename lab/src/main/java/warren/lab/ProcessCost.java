@@ -4,6 +4,7 @@ package warren.lab;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
@@ -16,6 +17,7 @@ public final class ProcessCost {
     private static final int UTIME = 11;
 
     private static final int STIME = 12;
+    private static final int CSTIME = 14;
 
     /// The columns of `/proc/stat` for idle time and for waiting for a disk, see proc_stat(5).
     private static final Set<Integer> IDLE = Set.of(3, 4);
@@ -44,6 +46,11 @@ public final class ProcessCost {
         return parseCpuSeconds(read(pid, "stat"));
     }
 
+    /// Total CPU seconds of this process, and of its child processes that have exited.
+    public static double ownCpuSeconds() {
+        return parseCpuSeconds(read(Path.of("/proc/self/stat")), CSTIME);
+    }
+
     /// Total CPU seconds of all processes of a program.
     ///
     /// @param stats the processes' `stat` files, concatenated
@@ -69,10 +76,14 @@ public final class ProcessCost {
         return parseNumber(read(pid, file), key);
     }
 
-    /// The command name is in parentheses and may itself contain spaces and parentheses.
     static double parseCpuSeconds(String stat) {
+        return parseCpuSeconds(stat, STIME);
+    }
+
+    /// The command name is in parentheses and may itself contain spaces and parentheses.
+    private static double parseCpuSeconds(String stat, int lastField) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME])) / TICKS;
+        return Arrays.stream(fields, UTIME, lastField + 1).mapToLong(Long::parseLong).sum() / TICKS;
     }
 
     /// The same as [#number] for the text of such a file.

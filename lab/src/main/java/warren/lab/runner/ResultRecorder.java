@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.lab.runner;
 
-import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -15,24 +10,17 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
+import warren.lab.ProcessCost;
 
 /// Writes the outcome of each test and the time of each class, in the format that
 /// `scripts/results.sh` describes. Stack traces and each test's time go to standard output.
 final class ResultRecorder implements TestExecutionListener {
     private static final int LONGEST_REASON = 200;
 
-    /// In seconds. The CPU time includes child processes once they have exited.
+    /// In seconds.
     private record Clocks(double elapsed, double cpu) {
         static Clocks now() {
-            try {
-                String stat = Files.readString(Path.of("/proc/self/stat"));
-                String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-                // utime, stime, cutime and cstime of proc(5), in hundredths of a second
-                long ticks = Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum();
-                return new Clocks(System.nanoTime() / 1e9, ticks / 100.0);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            return new Clocks(System.nanoTime() / 1e9, ProcessCost.ownCpuSeconds());
         }
 
         String since(Clocks start) {
