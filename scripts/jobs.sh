@@ -8,21 +8,25 @@
 
 root=${root:?}
 
-declare -A job_commands=() running_jobs=()
-# This class enforces real deadlines, so its jobs run last and alone.
-solitary=ExploreTest
+declare -A job_commands=() job_kinds=() running_jobs=()
 
-# job NAME COMMAND...: adds a job for run_jobs. The command finds its directory in $job_directory. If it records no
-# results there, it counts as one test, unless it is a build. A resumed run skips the jobs that had finished.
-job() { [[ -e $(directory_of "$1")/finished ]] || job_commands[$1]=$(printf '%q ' "${@:2}"); }
+# [job_kind=KIND] job NAME COMMAND...: adds a job for run_jobs. The command finds its directory in $job_directory. If it
+# records no results there, it counts as one test. A resumed run skips the jobs that had finished. The kinds are:
+#   setup   prepares other jobs. Only its failure is counted, and a resumed run repeats it
+#   alone   checks real deadlines, so it runs last, and without other jobs
+job() {
+    job_kinds[$1]=${job_kind:-}
+    [[ ${job_kind:-} != setup && -e $(directory_of "$1")/finished ]] || job_commands[$1]=$(printf '%q ' "${@:2}")
+}
 
 directory_of() { echo "${results:?}/${1//[^A-Za-z0-9.]/_}"; }
 
 # Prints the names of the added jobs. A variant, as in "agent [seed 7]", has the duration of the plain job.
 longest_first() {
-    printf '%s\n' "${!job_commands[@]}" | LC_ALL=C sort |
-        awk -F '\t' -v last="$solitary" 'NR == FNR { seconds[$2] = $1; next }
-            NF { name = $0; sub(/ \[.*/, "", name); print (name ~ last ? -1 : name in seconds ? seconds[name] : 60) "\t" $0 }
+    local name
+    for name in "${!job_commands[@]}"; do echo "$name"$'\t'"${job_kinds[$name]}"; done | LC_ALL=C sort |
+        awk -F '\t' 'NR == FNR { seconds[$2] = $1; next }
+            { name = $1; sub(/ \[.*/, "", name); print ($2 == "alone" ? -1 : name in seconds ? seconds[name] : 60) "\t" $1 }
         ' "$root/scripts/durations.tsv" - | sort -srn | cut -f 2
 }
 
@@ -45,7 +49,7 @@ memory_limit() { awk '$1 == "MemTotal:" { print int($2 / 2e6) + 1 }' /proc/memin
 # has_room NAME: whether the budget allows this job to start now.
 has_room() {
     local running=${#running_jobs[@]}
-    ((running == 0)) || { [[ $1 != *$solitary* ]] && ((running < limit && (running < cores || usage < 85 * cores))); }
+    ((running == 0)) || { [[ ${job_kinds[$1]} != alone ]] && ((running < limit && (running < cores || usage < 85 * cores))); }
 }
 
 # Runs the added jobs. Succeeds if all of them passed.
@@ -110,7 +114,7 @@ finish_job() {
         record failed "$1" "exit status ${status:-unknown}"
         tail -n 60 "$job_directory/log" >&2
     fi
-    [[ -s $job_directory/results.tsv || $1 == build* ]] || record passed "$1"
+    [[ -s $job_directory/results.tsv || ${job_kinds[$1]} == setup ]] || record passed "$1"
     record job "$1" "$((seconds))" "$((user + system))"
     touch "$job_directory/finished"
     progress "$2 $1, $((seconds)) s: $(count_results "$job_directory/results.tsv" | tail -n 1 | sed 's/^0 passed, 0 failed, 0 skipped/done/')"

@@ -9,8 +9,7 @@ test_runner=(-ea -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Djazzer.ho
 
 # compile_tests [MODULE]: builds, beside the jobs that were already added, and lists the tests in $results/tests.tsv.
 compile_tests() {
-    rm -rf "$(directory_of build)" # a resumed run builds again
-    job build build_and_list "$@"
+    job_kind=setup job build build_and_list "$@"
     run_jobs
     [[ $(<"$(directory_of build)/status") == 0 ]]
 }
@@ -54,7 +53,7 @@ plan_tests() {
     for name in "${!planned[@]}"; do
         directory=$(directory_of "$name")
         mkdir -p "$directory" && printf %s "${planned[$name]}" >"$directory/tests.tsv"
-        job "$name" run_tests "${name%%[. ]*}" "${sizes[@]}" "$@"
+        job_kind=$(cut -f 3 "$directory/tests.tsv" | grep -owm 1 alone) job "$name" run_tests "${name%%[. ]*}" "${sizes[@]}" "$@"
     done
 }
 

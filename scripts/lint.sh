@@ -17,9 +17,6 @@ lint_scripts() (
 
 lint_c() { clang-tidy --quiet "$root"/agent/src/main/c/*.c; }
 
-# actionlint is pinned only for x86-64.
-can_lint_workflows() { [[ $(userland_architecture) == amd64 ]]; }
-
 lint_workflows() {
     local actionlint
     actionlint=$("$root/systemtest/conda-program" actionlint) && "$actionlint" "$root"/.github/workflows/*.yml
@@ -29,11 +26,6 @@ plan_linters() {
     if (need_commands shellcheck); then job shellcheck lint_scripts; else record_unavailable shellcheck "not installed"; fi
     if (need_commands clang-tidy); then job clang-tidy lint_c; else record_unavailable clang-tidy "not installed"; fi
     if (need_node_modules); then job "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
-    can_lint_workflows || return 0
+    [[ $(userland_architecture) == amd64 ]] || return 0 # actionlint is pinned only for x86-64
     if "$root/systemtest/conda-program" actionlint >/dev/null; then job actionlint lint_workflows; else record_unavailable actionlint "not installed"; fi
-}
-
-lint_command() {
-    need_commands shellcheck clang-tidy && lint_scripts && lint_c && need_node_modules && lint_javascript &&
-        if can_lint_workflows; then lint_workflows; fi
 }

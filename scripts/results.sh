@@ -39,14 +39,19 @@ lock_checkout() {
     { exec 6<"$root" && flock --nonblock 6; } || die "another test run is using $root"
 }
 
-# counted COMMAND...: runs a command that adds jobs, then the jobs, and prints the summary, which decides the exit status.
+# counted COMMAND...: a test run that starts afresh.
 counted() {
+    lock_checkout
+    rm -rf "$results"
+    run_and_summarize "$@"
+}
+
+# run_and_summarize COMMAND...: runs a command that adds jobs, and then the jobs. The summary decides the exit status.
+run_and_summarize() {
     local job_directory=$results/plan
     : "${WARREN_SEED:=$(commit_seed)}"
     # libFuzzer takes 0 as a request for a random seed.
     [[ $WARREN_SEED =~ ^[1-9][0-9]{0,9}$ ]] || die "WARREN_SEED must be a positive number of at most 10 digits"
-    lock_checkout
-    [[ -e $results/resumable ]] || rm -rf "$results"
     rm -rf "$job_directory"
     { mkdir -p "$job_directory" && : >"$job_directory/results.tsv"; } || die "cannot write $results; did root run the tests here?"
     say "WARREN_SEED=$WARREN_SEED; the output of each job is in $results"

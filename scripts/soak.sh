@@ -20,7 +20,7 @@ soak_command() {
         rm -rf "$results" && mkdir -p "$results"
         echo "$inputs ${WARREN_SEED:=$(new_seed)}" >"$results/resumable"
     fi
-    counted run_soaks "$@"
+    run_and_summarize run_soaks "$@"
 }
 
 run_soaks() {
@@ -81,15 +81,13 @@ soak_kernels() {
     for suite in "${debian_suites[@]:?}"; do
         [[ ! $suite =~ $1 ]] || plan_tests "$suite" all -Dgroups=kernel -Dtest.excludedGroups= WARREN_GUEST_SUITE="$suite"
     done
-    run_jobs
     # These guests follow the host's clock, so their join times out unless each has a core.
-    [[ $1 ]] || job "two guests with virtio-net" "$root/systemtest/two-guests" bookworm trixie
+    [[ $1 ]] || job_kind=alone job "two guests with virtio-net" "$root/systemtest/two-guests" bookworm trixie
 }
 
 # A resumed run builds the packages again, because another command may have replaced them.
 need_packages() {
-    [[ ${packages_built:-} ]] || rm -rf "$(directory_of "building the packages")"
-    job "building the packages" portable_packages
+    [[ ${packages_built:-} ]] || job_kind=setup job "building the packages" portable_packages
     run_jobs && packages_built=yes
 }
 
@@ -115,6 +113,6 @@ soak_upgrades() {
 }
 
 soak_arm64() {
-    job "building the arm64 package" "$root/systemtest/arm64" build
+    job "the arm64 package" "$root/systemtest/arm64" build
     run_jobs && job "arm64 and x86-64 in one cluster" "$root/systemtest/arm64" join
 }

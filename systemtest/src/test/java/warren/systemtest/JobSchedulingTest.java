@@ -60,15 +60,27 @@ final class JobSchedulingTest {
     }
 
     @Test
-    void theGeneratedScenariosRunLastAndAlone() {
+    void jobsWithRealDeadlinesRunLastAndAlone() {
         assertEquals(
                 "other other 1 1 2 2\nexit 0",
                 dev.summary(
                         """
                         note() { echo $1 >>ran; command sleep 0.2; echo $1 >>ran; }
-                        for seed in 1 2; do job "ExploreTest [$seed]" note $seed; done
+                        for seed in 1 2; do job_kind=alone job "deadlines [$seed]" note $seed; done
                         job other note other
                         run_jobs && xargs <ran
+                        """));
+    }
+
+    @Test
+    void aSetupJobIsNotCountedAndIsRepeated() {
+        assertEquals(
+                "setup test setup\n1 passed, 0 failed, 0 skipped\nexit 0",
+                dev.summary(
+                        """
+                        note() { echo $1 >>ran; }
+                        both() { job_kind=setup job a note setup; run_jobs; job b note test; run_jobs; }
+                        counted eval 'both; both; xargs <ran'
                         """));
     }
 

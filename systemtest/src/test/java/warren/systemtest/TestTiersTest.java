@@ -92,6 +92,17 @@ final class TestTiersTest {
         assertTrue(planned.matches(jobs), planned);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'root,alone', alone", "root, ordinary"})
+    void aTagDecidesWhetherAJobRunsAlone(String tags, String kind) {
+        String script =
+                """
+                printf 'warren.net.OneTest\\talone\\t%s\\tid\\n' >list
+                compile_tests && plan_tests '' ci && echo "${job_kinds[net as root]:-ordinary}"
+                """;
+        assertEquals(kind + "\nexit 0", dev.summary(script.formatted(tags)));
+    }
+
     /// Maven always excludes the tests that need a guest.
     @Test
     void theQuickTierIsMavensDefault() {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.lab.Await;
 
 @Tag("root")
+@Tag("alone")
 final class ExploreTest {
     private static final String SCENARIOS = System.getProperty("warren.scenarios", "1");
 
