@@ -84,7 +84,7 @@ final class ResultCountingTest {
         assertEquals(
                 "1 passed, 0 failed, 0 skipped\nexit 0",
                 dev.summary(
-                        "second() { counted true 2>&1 | grep 'another test run'; }; counted job a second"));
+                        "second() { job_commands=(); counted true 2>&1 | grep 'another test run'; }; counted job a second"));
     }
 
     @Test
