@@ -15,20 +15,35 @@ class ProblemCodeTest {
     /// Also catches a renamed code, which would break programs that match on it.
     @Test
     void theManualListsExactlyTheseCodes() throws IOException {
-        String page = Files.readString(Path.of("../docs/troubleshooting.md"));
-        List<String> listed =
-                page.substring(page.indexOf("## Problem codes"), page.indexOf("## Other symptoms"))
-                        .lines()
-                        .filter(line -> line.startsWith("| `"))
-                        .flatMap(
-                                line ->
-                                        Pattern.compile("[a-z-]+")
-                                                .matcher(line.substring(0, line.indexOf('|', 1)))
-                                                .results())
-                        .map(match -> match.group())
-                        .sorted()
-                        .toList();
+        assertEquals(labels(Stream.of(ProblemCode.values())), codesIn(rows()));
+    }
+
+    @Test
+    void theManualMarksExactlyTheAdvisoryCodes() throws IOException {
         assertEquals(
-                Stream.of(ProblemCode.values()).map(ProblemCode::label).sorted().toList(), listed);
+                labels(Stream.of(ProblemCode.values()).filter(ProblemCodeTest::isAdvisory)),
+                codesIn(rows().filter(row -> row.contains("| Advisory"))));
+    }
+
+    private static boolean isAdvisory(ProblemCode code) {
+        return ProblemCode.impact(code.of("cause", "remedy")) == ProblemCode.Impact.ADVISORY;
+    }
+
+    private static List<String> labels(Stream<ProblemCode> codes) {
+        return codes.map(ProblemCode::label).sorted().toList();
+    }
+
+    private static Stream<String> rows() throws IOException {
+        String page = Files.readString(Path.of("../docs/troubleshooting.md"));
+        String section = page.split("\n## Problem codes\n", 2)[1].split("\n## ", 2)[0];
+        return section.lines().filter(line -> line.startsWith("| `"));
+    }
+
+    private static List<String> codesIn(Stream<String> rows) {
+        return rows.map(row -> row.substring(0, row.indexOf('|', 1)))
+                .flatMap(cell -> Pattern.compile("[a-z-]+").matcher(cell).results())
+                .map(match -> match.group())
+                .sorted()
+                .toList();
     }
 }
