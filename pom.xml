@@ -344,7 +344,7 @@
     </plugins>
   </build>
 
-  <!-- Each profile selects tests; without one, Maven runs the quick tier. See docs/testing.md. -->
+  <!-- Each profile selects tests; without one, Maven runs the quick tier. See docs/internals/testing.md. -->
   <profiles>
     <profile>
       <!-- The quick tier, which is also Maven's default. -->

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Runs generated scenarios on real nodes; see docs/explore.md. Sourced by ./dev.
+# Runs generated scenarios on real nodes; see systemtest/explore.md. Sourced by ./dev.
 
 root=${root:?}
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Produces the release directory as the artifact `release`. docs/release.md lists the variables and the secret.
+# Produces the release directory as the artifact `release`. docs/internals/release.md lists the variables and the secret.
 name: Release
 
 on:

@@ -1,6 +1,6 @@
 #cloud-config
 # Installs Warren on Debian, Ubuntu, RHEL or Fedora, and joins a cluster. Replace
-# INVITATION and RELEASE_URL. See "Add nodes unattended" in docs/cluster.md.
+# INVITATION and RELEASE_URL. See "Add nodes unattended" in docs/guides/cluster.md.
 #
 # For an autoscaling group or spot instances, append --ephemeral to the last line. The cluster then
 # forgets a VM ten minutes after it has vanished, and frees its addresses. Create the invitation

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import warren.control.Explanation;
 
-/// `warren doctor`: checks this machine against `docs/install.md`.
+/// `warren doctor`: checks this machine against `docs/guides/install.md`.
 final class DoctorCommand {
     static final Subcommand COMMAND =
             new Subcommand(

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares the command reference with the program's help.
 final class CommandReferenceTest {
-    private static final Path PAGE = Path.of("../docs/cli.md");
+    private static final Path PAGE = Path.of("../docs/reference/cli.md");
 
     static List<String> commands() {
         return find("(?m)^  (?!help |version )(\\S+)", warren("--help"));

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// A request or a response of the agent's API: an immutable record. Its components are the fields
-/// of a JSON object, in the order that `docs/api.md` gives.
+/// of a JSON object, in the order that `docs/reference/api.md` gives.
 public interface Message {
     /// This record as UTF-8 JSON.
     default byte[] json() {

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Checks the arrows of `docs/architecture.md`, and the house rules that class files can show.
+/// Checks the arrows of `docs/internals/architecture.md`, and the house rules that class files can show.
 final class ArchitectureTest {
     private static final JavaClasses WARREN =
             new ClassFileImporter()
@@ -33,7 +33,7 @@ final class ArchitectureTest {
                     .withImportOption(location -> !location.contains("module-info"))
                     .importPackages("warren");
 
-    /// The allowed dependencies between the packages of a module. `docs/architecture.md` describes
+    /// The allowed dependencies between the packages of a module. `docs/internals/architecture.md` describes
     /// the packages.
     private static final String PACKAGES =
             """
@@ -165,7 +165,7 @@ final class ArchitectureTest {
                 .mayOnlyAccessLayers("control", "linux")
                 .whereLayer("lab")
                 .mayNotBeAccessedByAnyLayer()
-                .because("docs/architecture.md draws these arrows")
+                .because("docs/internals/architecture.md draws these arrows")
                 .check(WARREN);
     }
 

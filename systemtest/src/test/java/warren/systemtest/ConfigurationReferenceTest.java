@@ -20,7 +20,7 @@ import warren.agent.setting.Settings;
 
 /// Compares the configuration reference with the agent's parser and the shipped sources.
 final class ConfigurationReferenceTest {
-    private static final String PAGE = "docs/configuration.md";
+    private static final String PAGE = "docs/reference/configuration.md";
     private static final String CODE = "`(.*?)`";
 
     @TempDir Path directory;

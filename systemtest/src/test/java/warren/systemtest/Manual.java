@@ -34,6 +34,13 @@ final class Manual {
         return files;
     }
 
+    /// The only page with this file name, in any directory.
+    static Path page(String name) throws IOException {
+        List<Path> found = files(ROOT).stream().filter(file -> file.endsWith(name)).toList();
+        assertEquals(1, found.size(), "pages named " + name);
+        return found.getFirst();
+    }
+
     /// Unlike [Files#readString], accepts binary files.
     static String read(Path file) throws IOException {
         return new String(Files.readAllBytes(file), UTF_8);

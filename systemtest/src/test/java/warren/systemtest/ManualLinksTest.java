@@ -56,8 +56,8 @@ final class ManualLinksTest {
     @Test
     void theReadmeListsEveryPage() throws IOException {
         List<String> index = Manual.find(LINK, Manual.section("README.md", "Documentation"));
-        try (var pages = Files.newDirectoryStream(DOCS, "*.md")) {
-            for (Path page : pages) {
+        for (Path page : Manual.files(DOCS)) {
+            if (page.toString().endsWith(".md") && !page.startsWith(DOCS.resolve("adr"))) {
                 assertTrue(index.contains(ROOT.relativize(page).toString()), page::toString);
             }
         }
@@ -66,7 +66,7 @@ final class ManualLinksTest {
     @Test
     void theReadmeHasTheInstallGuidesCommands() throws IOException {
         String install =
-                Manual.shellBlocks(Manual.section("docs/install.md", "Install")).getFirst();
+                Manual.shellBlocks(Manual.section("docs/guides/install.md", "Install")).getFirst();
         assertTrue(
                 Manual.shellBlocks(Manual.read(ROOT.resolve("README.md"))).contains(install),
                 install);

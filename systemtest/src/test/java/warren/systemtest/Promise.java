@@ -21,7 +21,7 @@ enum Promise {
     CRASH_REBOOTED("protocols.md", "within [about 20 s] of a restart or of the end of a partition"),
     EPHEMERAL_EXPIRED("explore.md", "disappears from `peers` within its timeout plus [45 s]"),
     EPHEMERAL_RETURNED("explore.md", "lists an expired node again within [30 s]"),
-    PAIR_FILTERED("networking.md", "(blocked-udp.md) within [30 s]. If there is neither"),
+    PAIR_FILTERED("networking.md", "or an entry point within [30 s]. If there is neither"),
     RELAY_KILLED(TUNNEL_FROZEN),
     RELAY_GONE(TUNNEL_FROZEN),
     UDP_LOST("blocked-udp.md", "falls back to WebSocket within [30 s] of losing UDP"),
@@ -49,7 +49,7 @@ enum Promise {
     DEAD_MEMBERS_WEBSOCKET_REBOOTED(CRASH_REBOOTED),
     DEAD_MEMBERS_PARTITION_HEALED(CRASH_REBOOTED);
 
-    /// A file in `docs`.
+    /// The file name of a page, without its directory.
     final String page;
 
     private final String marked;

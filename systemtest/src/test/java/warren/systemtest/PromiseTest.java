@@ -11,7 +11,7 @@ final class PromiseTest {
     @Test
     void eachFigureIsInTheManual() throws IOException {
         for (Promise promise : Promise.values()) {
-            String page = Manual.read(Manual.ROOT.resolve("docs").resolve(promise.page));
+            String page = Manual.read(Manual.page(promise.page));
             assertTrue(
                     page.replaceAll("\\s+", " ").contains(promise.quotation()),
                     promise.page + " does not say: " + promise.quotation());

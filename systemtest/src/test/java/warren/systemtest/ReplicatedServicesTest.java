@@ -225,7 +225,7 @@ final class ReplicatedServicesTest {
                         "VERSION=2 "
                                 + Manual.shellBlocks(
                                                 Manual.section(
-                                                        "docs/services.md", "Rolling updates"))
+                                                        "docs/guides/services.md", "Rolling updates"))
                                         .getLast());
         try (var requests =
                 new SteadyRequests(
@@ -340,12 +340,12 @@ final class ReplicatedServicesTest {
         a.machine()
                 .write(
                         "/run/drain",
-                        Manual.shellBlocks(Manual.section("docs/services.md", "Rolling updates"))
+                        Manual.shellBlocks(Manual.section("docs/guides/services.md", "Rolling updates"))
                                 .getFirst());
         String settings =
                 Manual.find(
                                 "(?s)```yaml\n(.*?)```",
-                                Manual.section("docs/services.md", "Rolling updates"))
+                                Manual.section("docs/guides/services.md", "Rolling updates"))
                         .getFirst();
         a.machine().write("/run/drain.yaml", "services:\n" + settings);
         a.machine()

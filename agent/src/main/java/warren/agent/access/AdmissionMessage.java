@@ -8,7 +8,7 @@ import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.net.IpAddress;
 
-/// A datagram of the [AdmissionGate]. It grants nothing. `docs/protocols.md` has the layout.
+/// A datagram of the [AdmissionGate]. It grants nothing. `docs/internals/protocols.md` has the layout.
 /// Immutable.
 sealed interface AdmissionMessage {
     /// Asks whether the rule of the container at `target` is in force for a client.

@@ -8,7 +8,7 @@ import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
 /// A datagram between the *holder* of grants, which enforces a rule, and their *issuer*, which owns
-/// the addresses. `docs/protocols.md` has the layout. Immutable.
+/// the addresses. `docs/internals/protocols.md` has the layout. Immutable.
 public sealed interface GrantMessage {
     /// Replaces all grants of the holder.
     ///

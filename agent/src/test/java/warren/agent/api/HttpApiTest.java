@@ -89,7 +89,7 @@ class HttpApiTest {
     void theManualListsEveryRoute() throws IOException {
         Set<String> listed =
                 Pattern.compile("`((GET|POST) /v1/[a-z/-]+)`")
-                        .matcher(Files.readString(Path.of("../docs/api.md")))
+                        .matcher(Files.readString(Path.of("../docs/reference/api.md")))
                         .results()
                         .map(it -> it.group(1))
                         .filter(it -> !it.equals("POST /v1/cni"))

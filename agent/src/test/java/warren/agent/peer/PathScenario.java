@@ -197,7 +197,7 @@ final class PathScenario {
     }
 
     /// A session outlives a filter that drops only handshakes; see the exceptions in
-    /// `docs/explore.md`.
+    /// `systemtest/explore.md`.
     private boolean reachesRelay(SimulatedPaths client, SimulatedPaths relay) {
         boolean keepsUdp =
                 faultsBetween(client, relay).equals(List.of(Fault.DROP_HANDSHAKES))

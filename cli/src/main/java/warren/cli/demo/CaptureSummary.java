@@ -34,7 +34,7 @@ record CaptureSummary(
     private static final String BETWEEN_TUNNELS =
             "udp src port 51820 and udp dst port 51820 and udp[8:4] = ";
 
-    /// The first bytes of a path probe: `docs/protocols.md`.
+    /// The first bytes of a path probe: `docs/internals/protocols.md`.
     private static final String PROBE = "0x5a577270";
 
     static CaptureSummary in(Path capture, String marker, int dropped)

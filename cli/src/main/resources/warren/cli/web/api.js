@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls to the server. docs/api.md describes the objects.
+// Calls to the server. docs/reference/api.md describes the objects.
 
 /**
  * @typedef {{code: string, cause: string, remedy: string, command?: ?string, node?: ?string}} Finding

@@ -19,7 +19,7 @@ import warren.cluster.node.WireWriter;
 import warren.net.WebSocketUrl;
 
 /// A credential that its issuer exchanges for the cluster secret. The issuer alone tracks its
-/// expiry and uses. Immutable; `docs/protocols.md` has the format.
+/// expiry and uses. Immutable; `docs/internals/protocols.md` has the format.
 public final class Invitation {
     /// Releases without invitations report this prefix as a token from another version.
     private static final String PREFIX = "warren2.";

@@ -77,7 +77,7 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
 
     /// Whether a claim is valid: it lies inside this network and is no larger than a block. So one
     /// claim cannot take the whole network. One record holds 64 claims, at most a sixteenth of the
-    /// default network, but possibly all of a /20 or smaller. `docs/security.md` says why there is
+    /// default network, but possibly all of a /20 or smaller. `docs/reference/security.md` says why there is
     /// no limit per node.
     public boolean admits(Claim claim) {
         return prefix.contains(claim.prefix()) && claim.prefix().length() >= blockLength();
@@ -134,7 +134,7 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
         if (flat) {
             return prefix
                     + " is the only network, because this cluster predates isolated networks;"
-                    + " docs/migration.md explains how to enable them";
+                    + " docs/guides/migration.md explains how to enable them";
         }
         IpPrefix all = separate();
         return all == null

@@ -30,7 +30,7 @@ final class CapacityTableTest {
     private static final int MOST_NODES = 1000;
 
     static Stream<String> rows() throws IOException {
-        return Files.readAllLines(Path.of("../docs/networking.md")).stream()
+        return Files.readAllLines(Path.of("../docs/reference/networking.md")).stream()
                 .filter(line -> line.matches("\\| /[0-9]+ .*"));
     }
 

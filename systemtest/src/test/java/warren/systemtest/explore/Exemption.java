@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest.explore;
 
-/// The exceptions to the rules of a check. `docs/explore.md` describes each under its label.
+/// The exceptions to the rules of a check. `systemtest/explore.md` describes each under its label.
 enum Exemption {
     EXPIRY_OPEN,
     EPHEMERAL_UNREACHABLE,

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ExemptionsTest {
     @Test
     void theManualNamesExactlyTheseExceptions() throws IOException {
-        String page = Files.readString(Path.of("../docs/explore.md"));
+        String page = Files.readString(Path.of("../systemtest/explore.md"));
         String section = page.split("\n## Exceptions\n", 2)[1].split("\n## ", 2)[0];
         assertEquals(
                 Stream.of(Exemption.values()).map(Labels::of).sorted().toList(),

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Decides which traffic is allowed and which is forbidden. Traffic under an exception of
-/// `docs/security.md` is neither.
+/// `docs/reference/security.md` is neither.
 record Policy(World world) {
     boolean allows(Flow flow) {
         // A rule can admit a client by name only if the client's node confirms the name.

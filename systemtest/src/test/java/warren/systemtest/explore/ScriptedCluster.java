@@ -7,7 +7,7 @@ import warren.lab.Machine;
 import warren.lab.Resources;
 import warren.lab.WarrenNode;
 
-/// Real nodes that follow the steps of `docs/explore.md`, for callers that take their own
+/// Real nodes that follow the steps of `systemtest/explore.md`, for callers that take their own
 /// measurements in place of a `check`. One thread performs the steps, and any may observe.
 public final class ScriptedCluster implements AutoCloseable {
     private final Testbed testbed = new Testbed();

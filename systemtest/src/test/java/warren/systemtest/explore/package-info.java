@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The scenario generator of `docs/explore.md`.
+/// The scenario generator of `systemtest/explore.md`.
 ///
 /// `Generator` turns a seed into `Step`s. `World` is the state after some steps, from which
 /// `Connectivity`, `Policy`, `Deadlines` and `Blame` derive what Warren must do. All of these are
