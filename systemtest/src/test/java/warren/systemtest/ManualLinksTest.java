@@ -54,22 +54,39 @@ final class ManualLinksTest {
     }
 
     @Test
-    void theReadmeListsEveryPage() throws IOException {
-        List<String> index = Manual.find(LINK, Manual.section("README.md", "Documentation"));
+    void theIndexListsEveryPage() throws IOException {
+        Path index = DOCS.resolve("README.md");
+        List<String> listed = Manual.find(LINK, prose(index));
         for (Path page : Manual.files(DOCS)) {
-            if (page.toString().endsWith(".md") && !page.startsWith(DOCS.resolve("adr"))) {
-                assertTrue(index.contains(ROOT.relativize(page).toString()), page::toString);
+            boolean exempt = page.equals(index) || page.startsWith(DOCS.resolve("adr"));
+            if (page.toString().endsWith(".md") && !exempt) {
+                assertTrue(listed.contains(DOCS.relativize(page).toString()), page::toString);
             }
         }
     }
 
     @Test
+    void theReadmeLinksToTheIndex() throws IOException {
+        String section = Manual.section("README.md", "Documentation");
+        assertTrue(Manual.find(LINK, section).contains("docs/README.md"), section);
+    }
+
+    @Test
     void theReadmeHasTheInstallGuidesCommands() throws IOException {
         String install =
-                Manual.shellBlocks(Manual.section("docs/guides/install.md", "Install")).getFirst();
+                Manual.shellBlocks(Manual.section("docs/guides/install.md", "Install")).getLast();
         assertTrue(
                 Manual.shellBlocks(Manual.read(ROOT.resolve("README.md"))).contains(install),
                 install);
+    }
+
+    /// `TutorialTest` compares the tutorial with the real output.
+    @Test
+    void theReadmeQuotesItsDiagnosisFromTheTutorial() throws IOException {
+        String section = Manual.section("README.md", "When a connection fails");
+        String example = Manual.find("(?s)```console\n[$] (.*?)```", section).getFirst();
+        String asTutorialStep = example.replaceFirst("\n", "\n```\n\n```text\n");
+        assertTrue(Manual.read(DOCS.resolve("tutorial.md")).contains(asTutorialStep), example);
     }
 
     private static void assertResolve(List<Link> links) throws IOException {

@@ -30,7 +30,7 @@ final class TrialsTest {
         assertEquals(List.of("start", "close", "start", "close"), events);
         assertEquals(List.of("tunnel-killed", "tunnel-frozen", "mtu-larger"), table.misses());
         assertEquals(
-                "tunnel-killed cluster.md two seconds 2.50 s MISSED",
+                "tunnel-killed membership.md two seconds 2.50 s MISSED",
                 table.toString().lines().toList().get(1).replaceAll(" +", " "));
     }
 

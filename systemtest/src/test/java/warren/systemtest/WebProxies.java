@@ -94,7 +94,7 @@ public final class WebProxies {
                 "/run/proxy/squid.conf");
     }
 
-    /// On port 443 of `address`, with the configuration of `docs/guides/blocked-udp.md`. The path
+    /// On port 443 of `address`, with the configuration of `docs/guides/connectivity.md`. The path
     /// `/no-upgrade` lacks the headers that WebSocket needs.
     static void nginx(Machine machine, String address) throws IOException {
         String root = Fixtures.path("debian-root", "trixie", "nginx-light");
@@ -102,7 +102,7 @@ public final class WebProxies {
         String location =
                 Manual.find(
                                 "(?s)```nginx\n(.*?)```",
-                                Manual.read(Manual.ROOT.resolve("docs/guides/blocked-udp.md")))
+                                Manual.read(Manual.ROOT.resolve("docs/guides/connectivity.md")))
                         .getFirst();
         machine.write(
                 "/run/proxy/nginx.conf",

@@ -4,7 +4,7 @@ package warren.agent.metrics;
 import java.util.List;
 
 /// The declaration of a metric, which is a constant in the class that collects it. Names and
-/// labels are part of the API, and `docs/guides/monitoring.md` lists them.
+/// labels are part of the API, and `docs/reference/diagnostics.md` lists them.
 ///
 /// @param name ends in `_total` for a counter and in `_info` for an info metric; all others are
 ///     gauges

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import warren.control.Finding;
 
 /// Every kind of problem. The labels are part of the API: never rename one.
-/// `docs/guides/troubleshooting.md` lists them.
+/// `docs/reference/diagnostics.md` lists them.
 public enum ProblemCode {
     // This node
     AGENT_STALLED(Impact.OTHER),

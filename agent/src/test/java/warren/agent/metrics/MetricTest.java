@@ -21,7 +21,7 @@ class MetricTest {
                                                         it.help()))
                         .sorted()
                         .toList(),
-                Files.readAllLines(Path.of("../docs/guides/monitoring.md")).stream()
+                Files.readAllLines(Path.of("../docs/reference/diagnostics.md")).stream()
                         .filter(line -> line.matches("[|] `(warren|wireguard)_.*"))
                         .sorted()
                         .toList());

@@ -34,7 +34,7 @@ class ProblemCodeTest {
     }
 
     private static Stream<String> rows() throws IOException {
-        String page = Files.readString(Path.of("../docs/guides/troubleshooting.md"));
+        String page = Files.readString(Path.of("../docs/reference/diagnostics.md"));
         String section = page.split("\n## Problem codes\n", 2)[1].split("\n## ", 2)[0];
         return section.lines().filter(line -> line.startsWith("| `"));
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Decides which nodes a member must list, and which ephemeral nodes it must forget. The rules come
-/// from "Nodes that come and go" in `docs/guides/cluster.md`. Pure.
+/// from "Expiry" in `docs/reference/membership.md`. Pure.
 record Expiry(World world) {
     /// What `warren peers` on one node must show about another during a check.
     enum Listing {
