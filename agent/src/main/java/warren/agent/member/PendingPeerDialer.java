@@ -22,7 +22,7 @@ public final class PendingPeerDialer {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(8);
     private static final int PEERS_PER_ROUND = 8;
     private static final String UPGRADE_OTHERS =
-            "upgrade all other nodes, then see /usr/share/doc/warren/guides/migration.md";
+            "upgrade all other nodes, then see /usr/share/doc/warren/reference/compatibility.md";
 
     private final Host host;
     private final GossipLoop gossip;

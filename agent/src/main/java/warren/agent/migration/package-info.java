@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Converts state format 1 to the current one; see `docs/guides/migration.md`.
+/// Converts state format 1 to the current one; see `docs/reference/compatibility.md`.
 @NullMarked
 package warren.agent.migration;
 

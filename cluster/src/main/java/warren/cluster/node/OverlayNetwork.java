@@ -134,7 +134,7 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
         if (flat) {
             return prefix
                     + " is the only network, because this cluster predates isolated networks;"
-                    + " docs/guides/migration.md explains how to enable them";
+                    + " docs/reference/compatibility.md explains how to enable them";
         }
         IpPrefix all = separate();
         return all == null
