@@ -23,6 +23,10 @@ final class ManualLinksTest {
     private static final String PAGE_PATH =
             "(?:(?<![\\w-]/)docs|/usr/share/doc/warren)/([\\w/-]+\\.md(?:#[\\w-]+)?)";
 
+    /// A page that is kept next to the code that it describes.
+    private static final String MODULE_PAGE_PATH =
+            "\\b((?:bench|systemtest)/[\\w-]+\\.md(?:#[\\w-]+)?)";
+
     private record Link(Path source, Path base, String target) {}
 
     @Test
@@ -45,9 +49,15 @@ final class ManualLinksTest {
     @Test
     void pagesNamedInSourcesAndMessagesExist() throws IOException {
         List<Link> links = new ArrayList<>();
-        for (Path file : Manual.files(ROOT)) {
-            for (String target : Manual.find(PAGE_PATH, Manual.read(file))) {
+        List<Path> files = new ArrayList<>(Manual.files(ROOT));
+        files.addAll(Manual.files(ROOT.resolve(".github")));
+        for (Path file : files) {
+            String text = Manual.read(file);
+            for (String target : Manual.find(PAGE_PATH, text)) {
                 links.add(new Link(file, DOCS, target));
+            }
+            for (String target : Manual.find(MODULE_PAGE_PATH, text)) {
+                links.add(new Link(file, ROOT, target));
             }
         }
         assertResolve(links);
