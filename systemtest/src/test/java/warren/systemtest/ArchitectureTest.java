@@ -24,7 +24,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Checks the arrows of `docs/internals/architecture.md`, and the house rules that class files can show.
+/// Checks the arrows of `docs/internals/architecture.md`, and the house rules that class files can
+/// show.
 final class ArchitectureTest {
     private static final JavaClasses WARREN =
             new ClassFileImporter()
@@ -33,8 +34,8 @@ final class ArchitectureTest {
                     .withImportOption(location -> !location.contains("module-info"))
                     .importPackages("warren");
 
-    /// The allowed dependencies between the packages of a module. `docs/internals/architecture.md` describes
-    /// the packages.
+    /// The allowed dependencies between the packages of a module. `docs/internals/architecture.md`
+    /// describes the packages.
     private static final String PACKAGES =
             """
             tunnel may use device uapi cipher relay files

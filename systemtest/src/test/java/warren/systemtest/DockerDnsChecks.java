@@ -137,7 +137,8 @@ record DockerDnsChecks(DockerCluster cluster, Deployment deployment) {
     private void externalAndSameHostNamesResolveWhileTheAgentIsDown(String signal) {
         cluster.a.stopAgent(signal);
         try {
-            // After a crash the first datagram is refused (docs/reference/engines.md), and glibc retries at once.
+            // After a crash the first datagram is refused (docs/reference/engines.md), and glibc
+            // retries at once.
             String first = deployment.sh("client", "getent ahostsv4 www.example");
             assertTrue(first.startsWith(Upstreams.EXTERNAL + " "), first);
             assertEquals(Upstreams.EXTERNAL, dig("www.example"));

@@ -16,7 +16,8 @@ import warren.lab.Lan;
 import warren.lab.Podman;
 import warren.lab.WarrenNode;
 
-/// Podman 5 with netavark, used as `docs/guides/containers.md` describes. Another node has two containers.
+/// Podman 5 with netavark, used as `docs/guides/containers.md` describes. Another node has two
+/// containers.
 @Tag("root")
 @Tag("long")
 final class PodmanNetavarkTest {

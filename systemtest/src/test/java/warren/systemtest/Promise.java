@@ -7,7 +7,8 @@ import java.util.Locale;
 /// The recovery times that the manual promises, one for each row of [RecoveryBenchmark]. A limit is
 /// read from the bracketed figure of its quotation, which `PromiseTest` looks up in the manual.
 enum Promise {
-    TUNNEL_KILLED("membership.md", "The agent restarts it. Traffic pauses for one to [two seconds]"),
+    TUNNEL_KILLED(
+            "membership.md", "The agent restarts it. Traffic pauses for one to [two seconds]"),
     TUNNEL_FROZEN("explore.md", "If a supported path exists, traffic flows within [30 s]"),
     RULESET_FLUSHED("networking.md", "reverts any change to the table within [a second]"),
     IPTABLES_FLUSHED("networking.md", "It restores the jump within [1 s]"),

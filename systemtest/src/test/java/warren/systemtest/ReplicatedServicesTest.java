@@ -225,7 +225,8 @@ final class ReplicatedServicesTest {
                         "VERSION=2 "
                                 + Manual.shellBlocks(
                                                 Manual.section(
-                                                        "docs/guides/services.md", "Rolling updates"))
+                                                        "docs/guides/services.md",
+                                                        "Rolling updates"))
                                         .getLast());
         try (var requests =
                 new SteadyRequests(
@@ -340,7 +341,9 @@ final class ReplicatedServicesTest {
         a.machine()
                 .write(
                         "/run/drain",
-                        Manual.shellBlocks(Manual.section("docs/guides/services.md", "Rolling updates"))
+                        Manual.shellBlocks(
+                                        Manual.section(
+                                                "docs/guides/services.md", "Rolling updates"))
                                 .getFirst());
         String settings =
                 Manual.find(

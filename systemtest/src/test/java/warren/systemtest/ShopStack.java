@@ -55,7 +55,9 @@ final class ShopStack implements AutoCloseable {
         StandInImages.traefik(cluster.onA, 2);
         StandInImages.nginx(cluster.onA);
         String settings =
-                Manual.find("(?s)```nginx\n(.*?)```", Manual.section("docs/guides/services.md", "nginx"))
+                Manual.find(
+                                "(?s)```nginx\n(.*?)```",
+                                Manual.section("docs/guides/services.md", "nginx"))
                         .getFirst();
         cluster.a
                 .machine()

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// A client's first message, which says what the connection carries. `docs/internals/protocols.md` has the
-/// layout.
+/// A client's first message, which says what the connection carries. `docs/internals/protocols.md`
+/// has the layout.
 sealed interface Hello {
     /// The entry point's replies to [Join].
     byte ACCEPTED = 0;

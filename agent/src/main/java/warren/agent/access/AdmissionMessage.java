@@ -8,8 +8,8 @@ import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.net.IpAddress;
 
-/// A datagram of the [AdmissionGate]. It grants nothing. `docs/internals/protocols.md` has the layout.
-/// Immutable.
+/// A datagram of the [AdmissionGate]. It grants nothing. `docs/internals/protocols.md` has the
+/// layout. Immutable.
 sealed interface AdmissionMessage {
     /// Asks whether the rule of the container at `target` is in force for a client.
     ///

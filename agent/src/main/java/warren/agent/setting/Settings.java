@@ -16,8 +16,8 @@ import warren.net.IpPrefix;
 import warren.net.WebSocketUrl;
 import warren.tunnel.relay.RelayOptions;
 
-/// Every setting, with its type, default and syntax; `docs/reference/configuration.md` describes them.
-/// The agent checks the whole file against this list before any feature exists.
+/// Every setting, with its type, default and syntax; `docs/reference/configuration.md` describes
+/// them. The agent checks the whole file against this list before any feature exists.
 public final class Settings {
     // The exported API needs these defaults as compile-time constants.
     public static final String DEFAULT_INTERFACE = "wg0";

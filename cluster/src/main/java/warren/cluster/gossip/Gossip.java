@@ -33,8 +33,8 @@ import warren.cluster.secret.Eviction;
 import warren.net.IpAddress;
 
 /// The membership of a cluster as one node sees it: failure detection, dissemination and
-/// anti-entropy, see `docs/internals/protocols.md`. This class is the interface to the *owner*, the code
-/// that drives gossip (the agent or a simulation); [GossipParts] creates the parts that do the
+/// anti-entropy, see `docs/internals/protocols.md`. This class is the interface to the *owner*, the
+/// code that drives gossip (the agent or a simulation); [GossipParts] creates the parts that do the
 /// work. Confined to the gossip loop. It sends and reports everything through the [Outbox], during
 /// a call.
 public final class Gossip {

@@ -3,9 +3,9 @@ package warren.cluster.gossip;
 
 import warren.cluster.node.NodeId;
 
-/// The constants of the gossip protocol. `docs/internals/protocols.md` shows the datagram layouts and gives
-/// the reason for every constant. The type codes of messages and updates are part of the protocol:
-/// append only.
+/// The constants of the gossip protocol. `docs/internals/protocols.md` shows the datagram layouts
+/// and gives the reason for every constant. The type codes of messages and updates are part of the
+/// protocol: append only.
 final class GossipLayout {
     // Specification
 

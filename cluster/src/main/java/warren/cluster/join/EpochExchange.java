@@ -15,7 +15,8 @@ import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
 /// Lets two members that share no secret tell each other the number of their newest secret. Their
-/// identity keys authenticate the exchange, which grants no access. See `docs/internals/protocols.md`.
+/// identity keys authenticate the exchange, which grants no access. See
+/// `docs/internals/protocols.md`.
 ///
 /// An instance is the initiator's side of one connection. Not thread-safe.
 public final class EpochExchange implements AutoCloseable {

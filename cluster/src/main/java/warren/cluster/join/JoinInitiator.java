@@ -17,9 +17,9 @@ import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
 
-/// The joining node's side of the join exchange, `docs/internals/protocols.md`. A node that lost its peers
-/// uses the same exchange to find them again. One object per attempt. Not thread-safe: only the
-/// stream's owner may call it.
+/// The joining node's side of the join exchange, `docs/internals/protocols.md`. A node that lost
+/// its peers uses the same exchange to find them again. One object per attempt. Not thread-safe:
+/// only the stream's owner may call it.
 ///
 /// | state       | event                   | next     | steps                  |
 /// |-------------|-------------------------|----------|------------------------|

@@ -3,8 +3,8 @@ package warren.cluster.join;
 
 import warren.cluster.secret.Epochs;
 
-/// The constants of the join exchange; `docs/internals/protocols.md` shows the frame layouts. The codes of
-/// frames, messages and fields are part of the protocol: append only.
+/// The constants of the join exchange; `docs/internals/protocols.md` shows the frame layouts. The
+/// codes of frames, messages and fields are part of the protocol: append only.
 final class JoinLayout {
     // Specification
 

@@ -22,9 +22,10 @@ import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 
-/// The member's side of the join exchange, `docs/internals/protocols.md`. One object per accepted connection.
-/// Not thread-safe: only the stream's owner may call it. The owner closes connections that take
-/// longer than [#TIMEOUT_SECONDS], and consults [JoinLimiter] after each stage of authentication.
+/// The member's side of the join exchange, `docs/internals/protocols.md`. One object per accepted
+/// connection. Not thread-safe: only the stream's owner may call it. The owner closes connections
+/// that take longer than [#TIMEOUT_SECONDS], and consults [JoinLimiter] after each stage of
+/// authentication.
 ///
 /// | state   | event                        | next    | steps                      |
 /// |---------|------------------------------|---------|----------------------------|

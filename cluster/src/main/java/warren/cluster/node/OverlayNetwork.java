@@ -77,8 +77,8 @@ public record OverlayNetwork(IpPrefix prefix, boolean flat) {
 
     /// Whether a claim is valid: it lies inside this network and is no larger than a block. So one
     /// claim cannot take the whole network. One record holds 64 claims, at most a sixteenth of the
-    /// default network, but possibly all of a /20 or smaller. `docs/reference/security.md` says why there is
-    /// no limit per node.
+    /// default network, but possibly all of a /20 or smaller. `docs/reference/security.md` says why
+    /// there is no limit per node.
     public boolean admits(Claim claim) {
         return prefix.contains(claim.prefix()) && claim.prefix().length() >= blockLength();
     }

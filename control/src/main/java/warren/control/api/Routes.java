@@ -50,8 +50,8 @@ import warren.control.WhyRequest;
 import warren.control.api.Route.Body;
 import warren.control.api.Route.Empty;
 
-/// Every JSON route of the agent's API; `docs/reference/api.md` describes them. An agent knows this list
-/// before it runs a node, so it can tell a premature request from an unknown route.
+/// Every JSON route of the agent's API; `docs/reference/api.md` describes them. An agent knows this
+/// list before it runs a node, so it can tell a premature request from an unknown route.
 public final class Routes {
     private static final Duration QUICK = Duration.ofSeconds(20);
 

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// How many seconds Warren has to react. `systemtest/explore.md` gives the reason for each exception.
+/// How many seconds Warren has to react. `systemtest/explore.md` gives the reason for each
+/// exception.
 ///
 /// @param slack seconds added to every limit above zero, for an overloaded machine
 record Deadlines(World world, int slack) {
