@@ -147,6 +147,9 @@ final class GuardedOverlayTest {
         a.await("it answers a container", _ -> a.inContainer("ca", query).out().contains(CA));
         outsider.sh("ip route replace 169.254.1.1 via 10.9.0.1");
         assertEquals(9, outsider.run(query).exit(), "dig's status for no reply");
+        // The resolver would not answer a stranger either, but it must not even see the query.
+        String rules = a.machine().sh("nft list chain inet warren wr_prerouting");
+        assertTrue(rules.matches("(?s).*dport 53 counter packets [1-9].*"), rules);
     }
 
     @Test

@@ -29,14 +29,6 @@ import warren.lab.WarrenNode;
 final class KeyRotationTest {
     private static final int ROTATIONS = Integer.getInteger("warren.rotations", 4);
 
-    @Test
-    void threeRotationsLoseNoPacket() {
-        try (TwoSites sites = new TwoSites(Route.DIRECT, Dist.launcher())) {
-            sites.start("userspace");
-            assertLossless(sites, 3, false);
-        }
-    }
-
     @ParameterizedTest
     @EnumSource
     void rotationsLoseNoPacketAndANodeThatMissedThreeReturns(Route route) {

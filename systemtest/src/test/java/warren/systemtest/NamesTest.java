@@ -3,14 +3,9 @@ package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.SocketTimeoutException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +18,6 @@ import warren.lab.Command;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
-import warren.linux.namespace.NetworkNamespace;
 
 /// Containers resolve names through glibc, as programs do.
 ///
@@ -41,14 +35,13 @@ final class NamesTest {
 
     private static WarrenNode a;
     private static WarrenNode b;
-    private static Machine outsider;
 
     @BeforeAll
     static void twoNodesWithAContainerEach() throws IOException {
         lan = new Lan();
         a = Dist.node(lan, "a", 1);
         b = Dist.node(lan, "b", 2);
-        outsider = lan.gateway("outsider", 9);
+        Machine outsider = lan.gateway("outsider", 9);
         resolver = new OutsideResolver(outsider);
         for (WarrenNode node : new WarrenNode[] {a, b}) {
             node.machine()
@@ -193,25 +186,5 @@ final class NamesTest {
                         a.inContainer("web", "timeout", "1", "bash", "-c", question).exit() != 0
                                 && agent.status().problems().toString().contains(advice));
         a.machine().sh("nft delete table inet other");
-    }
-
-    /// The gateway's address is on the host, and a neighbour may send to any address.
-    @Test
-    void queriesFromTheLanAreDropped() throws IOException {
-        awaitAddress("web", "10.100.0.2");
-        outsider.sh("ip route replace 169.254.1.1 via 10.9.0.2");
-        try (NetworkNamespace network = NetworkNamespace.open(outsider.network());
-                DatagramSocket socket = network.run(DatagramSocket::new)) {
-            socket.setSoTimeout(1000);
-            byte[] query = {0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 3, 'w', 'e', 'b', 0, 0, 1, 0, 1};
-            InetAddress gateway = InetAddress.ofLiteral("169.254.1.1");
-            socket.send(new DatagramPacket(query, query.length, gateway, 53));
-            DatagramPacket answer = new DatagramPacket(new byte[512], 512);
-            assertThrows(SocketTimeoutException.class, () -> socket.receive(answer));
-        }
-        assertTrue(
-                b.machine()
-                        .sh("nft list chain inet warren wr_prerouting")
-                        .matches("(?s).*dport 53 counter packets [1-9].*"));
     }
 }
