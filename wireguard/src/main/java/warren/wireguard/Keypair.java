@@ -130,6 +130,10 @@ public final class Keypair {
         return !isExpired(nowNanos) && sending.canSeal();
     }
 
+    boolean isInitiator() {
+        return initiator;
+    }
+
     /// Whether to negotiate a new session after sending. Only the initiator renews because of age,
     /// so that the two sides do not both do it (whitepaper section 6.2).
     boolean needsRenewalAfterSending(long nowNanos) {

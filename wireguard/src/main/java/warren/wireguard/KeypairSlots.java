@@ -15,6 +15,7 @@ import warren.net.Endpoint;
 /// | our handshake answered, with next| next     | new     | –    |
 /// | we answered a handshake          | –        | current | new  |
 /// | first packet received with next  | current  | next    | –    |
+/// | first packet received with rival | rival    | rival   | ours |
 ///
 /// The responder may not send with a new session before it has received with it: until then it
 /// cannot know that the initiator has the keys (whitepaper section 6.3).
@@ -24,12 +25,11 @@ import warren.net.Endpoint;
 /// receiving, until a packet arrives with another one: `lastReceived` and `superseded`.
 ///
 /// If the peer's initiation arrives before its response, the handshakes have usually crossed. But
-/// if
-/// the two messages took different paths, the peer may have responded first, and then have
-/// forgotten
-/// its sessions to try a faster path. So in that case we send with the peer's session as soon as
-/// the
-/// peer uses it, and our own session waits in `next` for the same proof.
+/// if the two messages took different paths, the peer may have responded first, and then have
+/// forgotten its sessions to try a faster path. In that case we send with the peer's session, the
+/// `rival`, as soon as the peer uses it. Our own session waits in `next` for the same proof. We
+/// assume that a single path keeps the order, because switching after every crossing would lose
+/// packets during key rotation.
 ///
 /// `current` and `lastReceived` are read without a lock; changes are guarded by `this`.
 final class KeypairSlots {
@@ -89,7 +89,7 @@ final class KeypairSlots {
 
     /// Notes that a packet was received with `keypair`.
     ///
-    /// @return whether that confirmed the session in `next`
+    /// @return whether that completed a handshake that the peer had initiated
     boolean confirm(Keypair keypair) {
         return lastReceived != keypair && recordReceived(keypair);
     }
@@ -112,7 +112,7 @@ final class KeypairSlots {
             current = keypair;
         }
         closeUnused();
-        return confirmed;
+        return confirmed && !keypair.isInitiator();
     }
 
     /// Stops sending with any session, but still receives packets in flight.

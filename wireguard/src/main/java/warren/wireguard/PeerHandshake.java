@@ -145,6 +145,7 @@ final class PeerHandshake {
             return Drop.HANDSHAKE_REFUSED;
         }
         cookie.addMacs(response, MessageLayout.RESPONSE_MAC1, now);
+        abandonIfOvertaken();
         peer.responded(keypair(keys, entry, incoming.senderIndex(), false, now), arrival);
         peer.send(response, arrival.source(), arrival.outbox());
         return null;
@@ -154,8 +155,9 @@ final class PeerHandshake {
     ///
     /// @return null if finished, else the reason it was not
     synchronized @Nullable Drop complete(IndexTable.Entry entry, byte[] response, Arrival arrival) {
+        abandonIfOvertaken();
         OutgoingInitiation begun = outgoing;
-        if (begun == null || begun.entry != entry || peer.slots().isOvertaken()) {
+        if (begun == null || begun.entry != entry) {
             return Drop.UNEXPECTED;
         }
         TransportKeys keys = begun.accept(response, arrival.self(), preshared);
@@ -191,6 +193,14 @@ final class PeerHandshake {
         keys.wipe();
         entry.keypair = keypair;
         return keypair;
+    }
+
+    /// The peer may have forgotten the session that its late response would give us.
+    @GuardedBy("this")
+    private void abandonIfOvertaken() {
+        if (peer.slots().isOvertaken()) {
+            abandon();
+        }
     }
 
     @GuardedBy("this")

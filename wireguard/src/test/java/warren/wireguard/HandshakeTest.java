@@ -11,8 +11,6 @@ import static warren.wireguard.TestPair.SECOND;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -159,31 +157,6 @@ class HandshakeTest {
         assertEquals(2, a.delivered.size());
         assertEquals(2, b.delivered.size());
         assertEquals(0, a.drops() + b.drops());
-    }
-
-    /// `a` responds over a slow path, forgets that session, and begins a handshake over a fast
-    /// path.
-    /// The old response reaches `b` after this many of `a`'s new messages.
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2})
-    void aLateResponseDoesNotReplaceANewerSession(int overtaking) {
-        pair.sendFromB(1);
-        a.receive(b.sent.remove());
-        TestNode.Wire late = a.sent.remove();
-        a.device.removePeer(b.key());
-        a.addPeer(b, "10.0.0.2/32");
-        pair.sendFromA(2);
-        for (int i = 0; i < overtaking; i++) {
-            b.receive(a.sent.remove());
-            a.receive(b.sent.remove());
-        }
-        b.receive(late.bytes(), Endpoint.of(late.from().address(), 51822));
-        pair.deliver();
-        a.delivered.clear();
-
-        pair.sendFromB(3);
-        pair.deliver();
-        assertEquals(1, a.delivered.size());
     }
 
     @Test

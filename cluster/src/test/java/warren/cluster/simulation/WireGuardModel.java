@@ -42,7 +42,8 @@ public final class WireGuardModel<E> {
     public enum Crossing {
         /// The `wireguard` module keeps the two roles apart.
         BOTH_COMPLETE,
-        /// Linux has one handshake state per peer, which a received initiation overwrites.
+        /// Linux has one handshake state per peer, which a received initiation overwrites. The
+        /// model has no other trait of Linux, and no test compares this mode with a kernel.
         BOTH_FAIL
     }
 
@@ -254,7 +255,7 @@ public final class WireGuardModel<E> {
     }
 
     private boolean onResponse(E from, Handshake handshake, long nowNanos) {
-        if (handshake != initiated || matches(current, rival)) {
+        if (handshake != initiated) {
             return false;
         }
         if (from.equals(rivalSource)) {
@@ -279,10 +280,15 @@ public final class WireGuardModel<E> {
             lastReceived = session;
             superseded = null;
         }
-        boolean confirms = matches(next, message.handshake);
+        boolean confirms = matches(next, message.handshake) && !session.initiator;
         if (confirms) {
             previous = current;
+            initiated = message.handshake == rival ? null : initiated;
             establish(session, nowNanos);
+        } else if (matches(next, message.handshake)) {
+            previous = current;
+            current = session;
+            next = null;
         } else if (message.handshake == rival && matches(previous, rival)) {
             rival = null;
             superseded = current;
