@@ -89,8 +89,14 @@ record Deadlines(World world, int slack) {
         boolean affected =
                 world.faults().stream()
                         .filter(it -> it.injects(FaultKind.DROP_HANDSHAKES))
+                        .filter(it -> mayCarry(it.node(), flow))
                         .anyMatch(it -> !direct || gateways.contains(it.node()));
         return affected ? SESSION_LIFETIME + STANDARD + slack : 0;
+    }
+
+    /// Whether a node is an end of the flow, or a possible relay.
+    private boolean mayCarry(String node, Flow flow) {
+        return flow.nodes().contains(node) || world.node(node).isPublic();
     }
 
     /// The time until `status`, `why` and `doctor` must describe the present state.

@@ -74,6 +74,13 @@ final class ModelTest {
     }
 
     @Test
+    void aHandshakeFilterOffThePathExcusesNothing() {
+        World world =
+                Worlds.cluster(ENTRY, "symmetric", "https-only", "inject birch drop-handshakes");
+        assertEquals(List.of(), new Deadlines(world, 0).exemptions(Worlds.flow(world, "a", "c")));
+    }
+
+    @Test
     void slackAllowsNoForbiddenInterruption() {
         World world = Worlds.ephemeral("inject birch kill-agent");
         assertEquals(0, new Deadlines(world, 120).traffic(Worlds.flow(world, "a", "b")));
