@@ -86,7 +86,7 @@ final class JobSchedulingTest {
 
     @Test
     void anInterruptionEndsEveryProcessOfAJob() {
-        dev.run("job a flock lock sh -c \"kill $$; sleep 600\"; run_jobs");
+        dev.run("exec &>/dev/null; job a flock lock sh -c \"kill $$; sleep 600\"; run_jobs");
         assertEquals("exit 0", dev.summary("test -e lock && flock --timeout 60 lock true"));
     }
 
