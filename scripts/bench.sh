@@ -41,7 +41,7 @@ bench() {
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile | fleet) ;;
         nodes | monitoring | cni | attach | discovery | recovery)
-            ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench $what"
+            need_root
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
@@ -59,7 +59,7 @@ bench() {
     [[ $what != dns ]] || need_commands ip iptables mount nft nsenter tar unshare
     [[ $what != reconcile ]] || need_commands ip unshare wg
     if [[ $what == fleet ]]; then
-        ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev bench fleet"
+        need_root
         need_commands ip mount nft nsenter ps unshare
     fi
     maven package -DskipTests || exit 1

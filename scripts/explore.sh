@@ -8,7 +8,7 @@ root=${root:?}
 # explore_command [MINUTES] [OPTION...]
 explore_command() {
     if [[ " $* " != *" --help "* && " $* " != *" --print "* ]]; then
-        ((EUID == 0)) || die "nodes live in network namespaces, which need root: sudo ./dev explore"
+        need_root
         ready_for_tests
     fi
     build -q -pl systemtest -am -DskipTests >&2 || exit 1

@@ -16,7 +16,10 @@ compile_tests() {
 
 build_and_list() {
     local directory path=$root/lab/target/classes
-    build -DskipTests ${1:+-pl "lab,$1" -am} || return
+    build -DskipTests ${1:+-pl "lab,$1" -am} || {
+        ! grep -q 'spotless:apply' "${job_directory:?}/log" || say "to fix the format, run ./dev format"
+        return 1
+    }
     if [[ ${1:-} ]]; then set -- "$root/$1/target/test-classes"; else set -- "$root"/*/target/test-classes; fi
     for directory; do path+=:$(class_path "$(basename "${directory%/target/*}")"); done
     "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$path" "${test_runner[@]}" list "$@" >"${results:?}/tests.tsv"
@@ -33,23 +36,27 @@ profile_value() {
 # plan_tests VARIANT PROFILE [SETTING...]: adds the jobs for the tests of a profile. A setting is -DPROPERTY=VALUE, as for
 # Maven, or VARIABLE=VALUE for the environment. Tests that this machine cannot run are recorded as omitted.
 plan_tests() {
-    local variant=$1 profile=$2 tests sizes name test tags directory
+    local variant=$1 profile=$2 tests sizes name test tags directory notes omitted=''
     local -A planned=()
     shift 2
     tests=$(profile_value "$profile" test "$@")
     read -ra sizes < <(profile_value "$profile" test.profileArgs "$@")
-    awk -v tests="${tests:-*Test}" -v groups="$(profile_value "$profile" groups "$@")" \
+    if notes=$(awk -v tests="$tests" -v groups="$(profile_value "$profile" groups "$@")" \
         -v excluded="$(profile_value "$profile" test.excludedGroups "$@")" -f "$root/scripts/select-tests.awk" \
-        "$root/scripts/durations.tsv" "$results/tests.tsv" >"$results/selected.tsv" ||
-        record failed "profile $profile $*" "a name matches no test of this tier; check its spelling, or add --all"
+        "$root/scripts/durations.tsv" "$results/tests.tsv" 2>&1 >"$results/selected.tsv"); then
+        [[ ! $notes || $variant ]] || say "$notes"
+    else
+        record failed "the selection of tests" "${notes//$'\n'/ }"
+    fi
     while IFS=$'\t' read -r name test; do
         tags=${test#*$'\t'*$'\t'}
         if [[ ${missing_privilege:-} && ,${tags%%$'\t'*}, =~ ,(root|kernel), ]]; then
-            record omitted "${test%%$'\t'*}" "$missing_privilege"
+            record omitted "${test%%$'\t'*}" "$missing_privilege" && omitted=yes
         else
             planned[$name${variant:+ [$variant]}]+=$test$'\n'
         fi
     done <"$results/selected.tsv"
+    [[ ! $omitted ]] || may_skip || record failed "tests in namespaces and guests" "$missing_privilege"
     for name in "${!planned[@]}"; do
         directory=$(directory_of "$name")
         mkdir -p "$directory" && printf %s "${planned[$name]}" >"$directory/tests.tsv"

@@ -28,15 +28,18 @@ progress() { say "$(printf '[%d:%02d]' $((SECONDS / 60)) $((SECONDS % 60))) $1";
 # record FIELD...: adds a line to the results of the current job.
 record() (IFS=$'\t' && echo "$*" >>"${job_directory:?}/results.tsv")
 
-# record_unavailable NAME REASON: for a check that cannot run on this machine. Only the default tier may skip it, and not in CI.
-record_unavailable() {
-    if in_ci || [[ ${tier:-} != ci ]]; then record failed "$@"; else record skipped "$@"; fi
-}
+# Only the default tier may skip what this machine cannot run, and not in CI.
+may_skip() { ! in_ci && [[ ${tier:-} == ci ]]; }
+
+# record_unavailable NAME REASON: for a check that cannot run on this machine.
+record_unavailable() { if may_skip; then record skipped "$@"; else record failed "$@"; fi; }
 
 # Two runs would replace each other's classes and results. The jobs do not inherit the lock.
 lock_checkout() {
     need_commands flock
     { exec 6<"$root" && flock --nonblock 6; } || die "another test run is using $root"
+    [[ ! $(find "$root/target" "$root"/*/target ! -uid "$EUID" ! -type l ! -writable -print -quit 2>/dev/null) ]] ||
+        die "another user, such as root, has built in this checkout; run: sudo chown -R $EUID $(printf %q "$root")"
 }
 
 # counted COMMAND...: a test run that starts afresh.
@@ -51,14 +54,14 @@ run_and_summarize() {
     local job_directory=$results/plan
     : "${WARREN_SEED:=$(commit_seed)}"
     # libFuzzer takes 0 as a request for a random seed.
-    [[ $WARREN_SEED =~ ^[1-9][0-9]{0,9}$ ]] || die "WARREN_SEED must be a positive number of at most 10 digits"
+    [[ $WARREN_SEED =~ ^[1-9][0-9]{0,9}$ ]] || die "WARREN_SEED must be a positive number of at most 10 digits, without leading zeros"
     rm -rf "$job_directory"
-    { mkdir -p "$job_directory" && : >"$job_directory/results.tsv"; } || die "cannot write $results; did root run the tests here?"
+    { mkdir -p "$job_directory" && : >"$job_directory/results.tsv"; } || die "cannot write $results"
     say "WARREN_SEED=$WARREN_SEED; the output of each job is in $results"
     if "$@"; then
         run_jobs
         rm -f "$results/resumable"
-    else
+    elif ! grep -q ^failed "$results"/*/results.tsv; then
         record failed "test run" "ended early"
     fi
     awk -F '\t' '$1 == "class" { print $3 "\t" $4 "\t" $2 }' "$results"/*/results.tsv | LC_ALL=C sort -rn >"$results/classes.tsv"

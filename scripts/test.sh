@@ -15,13 +15,17 @@ test_command() {
             -D*) settings+=("$argument") ;;
             *)
                 [[ ! $module && -d $root/$argument/src/test ]] ||
-                    die "unexpected argument $argument; usage: ./dev test [--quick|--all] [MODULE] [-DPROPERTY=VALUE...]"
+                    die "$argument is not an option or a module's directory; usage: ./dev test [--quick|--all] [MODULE] [-Dtest=CLASS]"
                 module=${argument%/} whole=''
                 ;;
         esac
     done
+    counted plan_tier
+}
+
+# Adds the jobs for the arguments that test_command has read.
+plan_tier() {
     [[ $tier == quick ]] || missing_privilege=$(find_missing_privilege)
-    [[ ! $missing_privilege ]] || record_unavailable "tests in namespaces and guests" "$missing_privilege"
     if [[ $tier == quick || $missing_privilege ]]; then ready; else ready_for_tests; fi
     [[ $tier == quick || ! $whole ]] || plan_linters
     compile_tests "$module" || return
@@ -32,7 +36,7 @@ test_command() {
 # Prints why the tests tagged `root` or `kernel` cannot run, or nothing if they can.
 find_missing_privilege() {
     if ! is_root; then
-        echo "they need root; run sudo ./dev test"
+        echo "they need root; run ${sudo_command:?}"
     elif ! (need_commands unshare) || ! unshare --net --mount --pid --fork --mount-proc test -c /dev/net/tun 2>/dev/null; then
         echo "they need namespaces and /dev/net/tun, which an unprivileged container lacks"
     fi

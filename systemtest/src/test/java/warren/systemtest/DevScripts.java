@@ -9,7 +9,7 @@ final class DevScripts {
     private static final String HARNESS =
             """
             set -u
-            root=$1 CI=true WARREN_TEST_CORES=2
+            root=$1 CI=true WARREN_TEST_CORES=2 sudo_command=sudo
             unset WARREN_SEED
             cd "$root"
             for script in packaging/setup.sh scripts/*.sh; do . "$script"; done

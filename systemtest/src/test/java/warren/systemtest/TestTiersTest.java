@@ -36,13 +36,17 @@ final class TestTiersTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "ready_for_tests() { exit 1; }; counted test_command --quick | plain",
-                "counted test_command | kernel plain root",
-                "counted test_command --all | kernel long plain root",
-                "counted test_command --all -Dgroups=root,long | long root",
-                "counted test_command --all -Dtest=OneTest#lo*,warren/net/OneTest#root | long root",
-                "counted test_command -Dtest=OneBenchmark | benchmark",
-                "counted kernel_command trixie | kernel",
+                "ready_for_tests() { exit 1; }; test_command --quick | plain",
+                "test_command | kernel plain root",
+                "test_command --all | kernel long plain root",
+                "test_command --all -Dgroups=root,long | long root",
+                "test_command --all -Dtest=OneTest#lo*,warren/net/OneTest#root | long root",
+                "test_command -Dtest=OneTest#plain+root | plain root",
+                "test_command '-Dtest=OneTest#plain(int, long)[2], OneBenchmark.java,' | benchmark plain",
+                "test_command --quick -Dtest=OneTest#soak --all -Dtest.excludedGroups= | soak",
+                "is_root() { false; }; test_command --all -Dtest=OneTest#long | long",
+                "test_command -Dtest=OneBenchmark | benchmark",
+                "kernel_command trixie | kernel",
                 "soak_command large | soak"
             })
     void eachCommandSelectsItsTests(String command, String ran) {
@@ -50,19 +54,38 @@ final class TestTiersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"neTest", "OneTest#long", "OneTest#pla", "'OneTest,Typo'"})
-    void aSelectionThatMatchesNothingFails(String selection) {
-        String summary = dev.summary(TESTS + "counted test_command -Dtest=" + selection);
-        assertTrue(summary.contains("matches no test") && summary.endsWith("exit 1"), summary);
+    @CsvSource({
+        "neTest, neTest matches no test",
+        "OneTest#plain+roo, OneTest#roo matches no test",
+        "'OneTest,Typo(', Typo( matches no test",
+        "OneTest#long, add --all",
+        "OneTest#soak, add --all -Dtest.excludedGroups="
+    })
+    void aSelectionThatMatchesNothingFails(String selection, String message) {
+        String summary = dev.summary(TESTS + "test_command '-Dtest=" + selection + "'");
+        assertTrue(summary.contains(message) && summary.endsWith("exit 1"), summary);
+    }
+
+    @Test
+    void aClassThatRunsOnlyInPartIsPointedOut() {
+        String output = dev.summary(TESTS + "test_command -Dtest=OneTest 2>&1");
+        assertTrue(output.contains("leaves out 2 of the tests in OneTest"), output);
+    }
+
+    @Test
+    void aMistypedOptionKeepsTheLastResults() {
+        String script =
+                "(counted job a true) >&2; (test_command --quik) || test -e \"$results/a/log\"";
+        assertEquals("exit 0", dev.summary(script));
     }
 
     @ParameterizedTest
     @CsvSource({"is_root, they need root", "unshare, they need namespaces"})
     void withoutPrivilegesTheOtherTestsRunButCiFails(String failing, String reason) {
-        String script = TESTS + failing + "() { false; }; counted test_command && cat ran";
+        String script = TESTS + failing + "() { false; }; test_command && cat ran";
         String summary = dev.summary("CI=false\n" + script);
         assertTrue(summary.contains("SKIPPED 2 tests: " + reason), summary);
-        assertTrue(summary.endsWith(" skipped\nplain\nexit 0"), summary);
+        assertTrue(summary.endsWith(" 2 skipped\nplain\nexit 0"), summary);
         assertEquals(1, dev.run(script).exit());
     }
 
@@ -83,6 +106,7 @@ final class TestTiersTest {
         String stubs =
                 """
                 for stub in is_root unshare compile_tests run_jobs; do eval "$stub() { :; }"; done
+                counted() { "$@"; }
                 job() { echo "$1"; }
                 plan_tests() { echo "$2"; }
                 plan_linters() { echo linters; }
