@@ -9,12 +9,14 @@ function has_tag(list) { gsub(/,/, "|", list); return list != "" && ("," $3 ",")
 # Whether an entry of `tests` names the current test. Each such entry is counted in `counts`.
 function is_named(counts,    i, found) {
     for (i = 1; i <= entries; i++) if (($1 "#" $2) ~ ("(^|[.])" patterns[i] "(#.*)?$")) found = ++counts[i]
-    return found
+    return entries ? found : $1 ~ /[.]Test[^.]*$|Test(s|Case)?$/ && $1 !~ /[$]/ # the default of Surefire
 }
 
 function add_entry(name) {
     names[++entries] = name
-    gsub(/[^A-Za-z0-9_#*]/, "[.]", name)
+    sub(/.*src\/test\/java\//, "", name)
+    gsub(/[^A-Za-z0-9_#*$]/, "[.]", name)
+    gsub(/[$]/, "[$]", name)
     gsub(/\*\*\[\.\]|\*+/, "[^#]*", name)
     patterns[entries] = name
 }
@@ -26,7 +28,6 @@ BEGIN {
         if ((j = split(list[i], parts, /[#+]/)) == 1) add_entry(parts[1])
         for (; j > 1; j--) add_entry(parts[1] "#" parts[j])
     }
-    if (!entries) add_entry("*Test")
 }
 
 NR == FNR { has_duration[$2]; next }
@@ -37,13 +38,13 @@ NR == FNR { has_duration[$2]; next }
     next
 }
 
-tests != "" && (groups == "" || has_tag(groups)) && is_named(left_out) && has_tag("soak") { soak = " -Dtest.excludedGroups=" }
+(groups == "" || has_tag(groups)) && is_named(left_out) && has_tag("soak") { soak = " -Dtest.excludedGroups=" }
 
 # A system test has a JVM of its own, and so has a class with a line in durations.tsv. Other classes share their module's.
 END {
     for (i = 1; i <= entries; i++) {
         if (left_out[i]) print "this tier leaves out " left_out[i] " of the tests in " names[i] "; to run them, add --all" soak >"/dev/stderr"
-        else if (!used[i]) print names[i] " matches no test; check its spelling, and any module or tag that you gave" >"/dev/stderr"
+        else if (!used[i]) print names[i] " matches no test of the selected modules and tags; use CLASS or CLASS#METHOD, with the outer class for a @Nested test" >"/dev/stderr"
         if (!used[i]) exit 1
     }
     for (i = 1; i <= count; i++) {

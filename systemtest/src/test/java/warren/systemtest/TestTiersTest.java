@@ -45,6 +45,9 @@ final class TestTiersTest {
                 "test_command '-Dtest=OneTest#plain(int, long)[2], OneBenchmark.java,' | benchmark plain",
                 "test_command --quick -Dtest=OneTest#soak --all -Dtest.excludedGroups= | soak",
                 "is_root() { false; }; test_command --all -Dtest=OneTest#long | long",
+                "test_command --quick -Dtest=net/src/test/java/warren/net/OneTest.java | plain",
+                "sed -i s/OneTest/OneTests/ list; test_command --quick | plain",
+                "sed -i 's/OneTest/One$Two/' list; test_command --quick '-Dtest=One$Two' | plain",
                 "test_command -Dtest=OneBenchmark | benchmark",
                 "kernel_command trixie | kernel",
                 "soak_command large | soak"
