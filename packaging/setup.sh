@@ -121,6 +121,9 @@ build_if_stale() {
 # What changes while a build runs is newer than its stamp.
 begin_build() {
     mkdir -p "$root/target"
+    # Maven misses a change that keeps an old modification time, as in `mv File.java.bak File.java`.
+    [[ ! -e $root/target/built ]] ||
+        find "$root"/*/src -type f -cnewer "$root/target/built" ! -newer "$root/target/built" -exec touch {} +
     touch "$root/target/built.new"
 }
 

@@ -148,4 +148,17 @@ final class PackageSetupTest {
         shell.mock("apt-get", "for last; do :; done; [ $last = " + name + " ]");
         assertEquals("warren: installing " + name, shell.succeed("want_ipsec_mb"));
     }
+
+    @Test
+    void aSourceThatWasRestoredFromABackupIsCompiledAgain() throws Exception {
+        String script =
+                """
+                mkdir -p net/src && touch -d yesterday net/src/Same.java backup
+                begin_build && end_build
+                until [[ later -nt target/built ]]; do touch later; done
+                mv backup net/src/Restored.java
+                begin_build && find net -type f -newer target/built
+                """;
+        assertEquals("net/src/Restored.java", shell.succeed(script));
+    }
 }
