@@ -47,7 +47,17 @@ final class LibraryVersionsTest {
         String file = bullseye().path("usr/" + LIBRARIES + "libcrypto.so.1.1");
         passesWith(
                 file,
-                directory.resolve("libcrypto.so.3"),
+                directory.resolve("libcrypto.so.4"),
+                "crypto.ChaCha20Poly1305KeyTest",
+                "curve.Curve25519Test");
+    }
+
+    @Test
+    void libcrypto4(@TempDir Path directory) throws Exception {
+        String output = Programs.run(List.of("../systemtest/conda-program", "libcrypto-4"));
+        passesWith(
+                output.lines().toList().getLast(),
+                directory.resolve("libcrypto.so.4"),
                 "crypto.ChaCha20Poly1305KeyTest",
                 "curve.Curve25519Test");
     }

@@ -5,7 +5,7 @@ import java.util.NoSuchElementException;
 import warren.linux.libc.CFunction;
 import warren.linux.libc.Native;
 
-/// The functions of `<openssl/evp.h>` that an AEAD needs, the same in OpenSSL 1.1 and 3. Pointers
+/// The functions of `<openssl/evp.h>` that an AEAD needs, the same in OpenSSL 1.1 to 4. Pointers
 /// are `long`s, so that a call per packet allocates no segment.
 ///
 /// Only [Libcrypto] uses this class, once it knows that the library is present. The handles are

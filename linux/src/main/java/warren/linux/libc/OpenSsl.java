@@ -8,14 +8,14 @@ import java.util.Optional;
 /// but the library, which stays loaded.
 public final class OpenSsl {
     private static final List<String> NAMES =
-            List.of("libcrypto.so.3", "libcrypto.so.1.1", "libcrypto.so");
+            List.of("libcrypto.so.4", "libcrypto.so.3", "libcrypto.so.1.1", "libcrypto.so");
 
     // <openssl/crypto.h>
     private static final long OPENSSL_INIT_NO_ATEXIT = 0x80000;
 
     private OpenSsl() {}
 
-    /// Empty if the host has no libcrypto 1.1 or 3.
+    /// Empty if the host has no libcrypto 1.1, 3 or 4.
     public static Optional<Native.Library> libcrypto() {
         Optional<Native.Library> found = Native.load(NAMES).filter(OpenSsl::hasKnownVersion);
         // At exit, the library would free its tables while daemon threads may still be using them.
@@ -31,6 +31,6 @@ public final class OpenSsl {
                 library.function("OpenSSL_version_num")
                         .map(version -> version.call() >>> 28)
                         .orElse(0L);
-        return major == 1 || major == 3;
+        return major == 1 || major == 3 || major == 4;
     }
 }
