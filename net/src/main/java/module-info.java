@@ -12,5 +12,6 @@ module warren.net {
             warren.tunnel,
             warren.cluster,
             warren.websocket,
-            warren.agent;
+            warren.agent,
+            warren.cli;
 }

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import warren.agent.api.BoundedConnections;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 
@@ -73,12 +74,11 @@ final class DiscoveryServer implements AutoCloseable {
         Files.deleteIfExists(bound);
         drain.resume();
         server =
-                WebServer.builder()
+                BoundedConnections.server(
+                                protocol(), MAX_CONNECTIONS, routes.subscribers()::includes)
                         .bindAddress(UnixDomainSocketAddress.of(bound))
                         .shutdownHook(false)
-                        .maxTcpConnections(MAX_CONNECTIONS)
                         .idleConnectionTimeout(IDLE)
-                        .addProtocol(protocol())
                         .routing(routing -> routing.addFilter(drain).any(routes))
                         .build()
                         .start();

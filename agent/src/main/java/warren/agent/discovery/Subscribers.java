@@ -83,6 +83,10 @@ final class Subscribers {
         }
     }
 
+    synchronized boolean includes(Thread thread) {
+        return all.stream().anyMatch(it -> it.thread.equals(thread));
+    }
+
     synchronized void disconnectAll() {
         all.forEach(it -> it.thread.interrupt());
     }

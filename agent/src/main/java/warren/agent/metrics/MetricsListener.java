@@ -2,6 +2,7 @@
 package warren.agent.metrics;
 
 import io.helidon.webserver.WebServer;
+import io.helidon.webserver.http1.Http1Config;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -9,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import warren.agent.api.BoundedConnections;
 import warren.agent.api.MetricsRoute;
 import warren.agent.kernel.PortHolder;
 import warren.agent.problem.ProblemCode;
@@ -58,12 +60,11 @@ public final class MetricsListener implements AutoCloseable {
         // Gives the system's reason, and keeps retries cheap and quiet.
         new ServerSocket(port, 1, local).close();
         WebServer started =
-                WebServer.builder()
+                BoundedConnections.server(Http1Config.create(), MAX_CONNECTIONS, _ -> false)
                         .address(local)
                         .port(port)
                         .shutdownHook(false)
                         .maxPayloadSize(0)
-                        .maxTcpConnections(MAX_CONNECTIONS)
                         .idleConnectionTimeout(IDLE)
                         .idleConnectionPeriod(IDLE)
                         .routing(routes -> routes.get("/metrics", new MetricsRoute(source)))

@@ -310,6 +310,26 @@ class DiscoveryApiTest {
     }
 
     @Test
+    void unfinishedRequestsBlockNoClientAndDisplaceNoSubscriber() throws IOException {
+        BufferedReader events = subscribe("");
+        assertEquals("start", action(events));
+        List<SocketChannel> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 600; i++) {
+                stalled.add(SocketChannel.open(UnixDomainSocketAddress.of(socket)));
+                stalled.getLast().write(UTF_8.encode("GET /info HTTP/1.1\r\nHost:"));
+            }
+            assertEquals(2, get("/containers/json").size());
+            subscribers.publish(List.of(new Listing.Event("die", WEB.id())));
+            assertEquals("die", action(events));
+        } finally {
+            for (SocketChannel client : stalled) {
+                client.close();
+            }
+        }
+    }
+
+    @Test
     void aDeletedSocketReturnsInTheSameDirectory() throws IOException {
         Object inode = Files.getAttribute(socket.getParent(), "unix:ino");
         subscribe("");

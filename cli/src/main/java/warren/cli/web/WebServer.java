@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import warren.control.NodeStatus;
 import warren.control.api.AgentClient;
+import warren.net.IpPrefix;
+import warren.net.limit.PendingConnections;
 
 /// Serves the page on loopback to clients that know its random key. The key is the first path
 /// segment, because a cookie would also be sent to other ports of this host.
@@ -33,6 +35,12 @@ public final class WebServer implements AutoCloseable {
                     + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
                     + " require-trusted-types-for 'script'; trusted-types 'none'";
 
+    /// Any local user can connect, and each unfinished request holds a thread and its buffers.
+    static final int MAX_REQUESTS = 64;
+
+    private static final IpPrefix CLIENTS = IpPrefix.parse(ADDRESS + "/32");
+
+    private final PendingConnections<Thread> requests = new PendingConnections<>(MAX_REQUESTS);
     private final HttpServer server;
     private final WebRoutes routes;
     private final String prefix;
@@ -55,7 +63,7 @@ public final class WebServer implements AutoCloseable {
                             .formatted(ADDRESS, port, e.getMessage()),
                     e);
         }
-        server.setExecutor(Thread::startVirtualThread);
+        server.setExecutor(request -> Thread.startVirtualThread(() -> serve(request)));
         server.createContext("/", this::handle);
         server.start();
     }
@@ -67,6 +75,19 @@ public final class WebServer implements AutoCloseable {
 
     public int port() {
         return server.getAddress().getPort();
+    }
+
+    /// Reads and answers a request, which may displace the oldest unfinished request.
+    private void serve(Runnable request) {
+        Thread displaced = requests.add(Thread.currentThread(), CLIENTS);
+        if (displaced != null) {
+            displaced.interrupt(); // closes its socket
+        }
+        try {
+            request.run();
+        } finally {
+            requests.remove(Thread.currentThread());
+        }
     }
 
     private void handle(HttpExchange exchange) throws IOException {

@@ -22,7 +22,15 @@ public final class PendingConnections<T> {
     @GuardedBy("this")
     private final Map<T, IpPrefix> sources = new LinkedHashMap<>();
 
-    public PendingConnections() {}
+    private final int capacity;
+
+    public PendingConnections() {
+        this(CAPACITY);
+    }
+
+    public PendingConnections(int capacity) {
+        this.capacity = capacity;
+    }
 
     /// The prefix that counts as one source.
     public static IpPrefix source(IpAddress address) {
@@ -33,7 +41,7 @@ public final class PendingConnections<T> {
     ///
     /// @return the connection that was evicted, which the caller closes; null if there was room
     public synchronized @Nullable T add(T connection, IpPrefix source) {
-        T oldest = sources.size() < CAPACITY ? null : oldestOfBusiestSource();
+        T oldest = sources.size() < capacity ? null : oldestOfBusiestSource();
         sources.remove(oldest);
         sources.put(connection, source);
         return oldest;
