@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -239,6 +240,28 @@ final class DeviceTest {
         assertEquals(before, echoRequests(other, "web"), "from a forged source");
         gateway.ask(agent -> agent.detach(new DetachRequest("local")));
         gateway.ask(agent -> agent.removeDevice(new DeviceRef("guest")));
+    }
+
+    @Test
+    @Order(4)
+    void theManualsCiRunnerReachesOnlyItsNetwork() throws IOException {
+        String recipe =
+                Manual.shellBlocks(Manual.section("docs/guides/devices.md", "Connect a CI runner"))
+                        .getFirst();
+        gateway.machine()
+                .sh("set -e; cd /run; warren() { '" + Dist.launcher() + "' \"$@\"; }\n" + recipe);
+        Await.until(
+                "Docker has the network",
+                () -> docker.docker("network", "inspect", "ci").exit() == 0);
+        docker.run("staging", List.of("--network", "ci"), "/usr/bin/sleep", "3000");
+
+        laptop.up(gateway.machine().sh("cat /run/runner.conf"));
+        laptop.awaitPing("staging.warren.internal");
+        assertReachesNoneOf(other.ask(ControlClient::status).node().address(), WEB, VAULT);
+
+        gateway.warren("device", "remove", "runner").orFail();
+        laptop.up(file);
+        laptop.awaitPing(WEB);
     }
 
     private static void assertReachesNoneOf(String gossip, String... overlay) {
