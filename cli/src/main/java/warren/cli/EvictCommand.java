@@ -16,13 +16,15 @@ import warren.control.text.UserText;
 final class EvictCommand {
     private static final int MAX_ANSWER = 4096;
     private static final Option YES = Option.flag("--yes", "skip the confirmation prompt");
+    private static final Option FORCE =
+            Option.flag("--force", "evict even if this node seems evicted or outdated");
 
     static final Subcommand COMMAND =
             new Subcommand(
                     "evict",
                     "remove a node permanently and rotate the cluster secret",
                     List.of("NODE"),
-                    List.of(YES, SecretProgress.TIMEOUT, Option.JSON),
+                    List.of(YES, FORCE, SecretProgress.TIMEOUT, Option.JSON),
                     EvictCommand::run);
 
     private EvictCommand() {}
@@ -41,7 +43,8 @@ final class EvictCommand {
             console.printError("eviction cancelled");
             return Exit.FAILED;
         }
-        NodeRef evicted = console.client().evict(new NodeRequest(wanted));
+        var route = arguments.has(FORCE) ? Routes.FORCE_EVICT : Routes.EVICT;
+        NodeRef evicted = console.agent().call(route, new NodeRequest(wanted));
         SecretStatus status = new SecretProgress(console, json).await(seconds);
         if (json) {
             console.out().println(status.jsonText());

@@ -98,6 +98,14 @@ final class SecretCommandsTest {
     }
 
     @Test
+    void aForcedEvictionUsesItsOwnRoute() {
+        agent.answer("/v1/evict/force", 200, "{\"name\":\"bad\",\"id\":\"bb\"}");
+        agent.answer("/v1/secret", 200, DONE);
+        assertEquals(1, warren("evict", "bad", "--yes"));
+        assertEquals(0, warren("evict", "bad", "--yes", "--force"));
+    }
+
+    @Test
     void theStatusNamesWaitingAndEvictedNodes() {
         agent.answer("/v1/secret", 200, IN_PROGRESS);
         assertEquals(0, warren("secret", "status"));

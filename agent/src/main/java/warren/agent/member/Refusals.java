@@ -20,15 +20,14 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
-import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Epochs;
 import warren.control.Finding;
 
 /// Remembers refused join exchanges and decides what they prove. Thread-safe.
 ///
 /// Rejoining destroys a node's state, so only authenticated evidence excludes this node: a denial
-/// sealed under a secret that is newer than every known eviction, or an epoch that a member
-/// reported under its identity. The REFUSED frame is neither; an agent of any cluster sends it.
+/// that [Denials] believes, or an epoch that a member reported under its identity. The REFUSED
+/// frame is neither; an agent of any cluster sends it.
 final class Refusals {
     /// How long a refusal or an epoch counts. Members that do not answer are asked more often.
     static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -36,7 +35,7 @@ final class Refusals {
     /// How many members `status` names.
     private static final int MAX_NAMED = 4;
 
-    private static final String REJOIN = "run `warren leave --force` and `warren join -` to rejoin";
+    static final String REJOIN = "run `warren leave --force` and `warren join -` to rejoin";
 
     private static final String COMPARE =
             "compare `warren peers` on both nodes, and rejoin the side that was cut off from the rest of the cluster";
@@ -47,35 +46,17 @@ final class Refusals {
     private final GossipLoop gossip;
     private final Map<NodeId, Long> authenticated = new ConcurrentHashMap<>();
     private final Map<NodeId, Unauthenticated> unauthenticated = new ConcurrentHashMap<>();
-    private volatile @Nullable Finding denial;
+    private final Denials denials;
 
     Refusals(Host host, GossipLoop gossip) {
         this.host = host;
         this.gossip = gossip;
+        this.denials = new Denials(host, gossip);
     }
 
-    /// Records a sealed denial. One under an older secret may come from a member that was misled,
-    /// so it counts only if no peer is alive and no node was evicted since that secret.
-    void denied(JoinFailure reason, ClusterSecret under) {
-        List<Epoch> newer =
-                gossip.keyring().epochs().stream()
-                        .takeWhile(epoch -> !epoch.secret().equals(under))
-                        .toList();
-        if (reason == JoinFailure.EVICTED
-                && (newer.isEmpty() || (isAlone() && newer.stream().noneMatch(Refusals::evicts)))) {
-            denial = ProblemCode.EVICTED.of("this node was evicted from the cluster", REJOIN);
-        } else if (reason == JoinFailure.OUTDATED
-                && newer.isEmpty()
-                && gossip.pendingPeers().isEmpty()) {
-            denial =
-                    ProblemCode.SECRET_OUTDATED.of(
-                            "the cluster rotated its secret and has no earlier record of this node",
-                            REJOIN);
-        }
-    }
-
-    private static boolean evicts(Epoch epoch) {
-        return epoch.rotation() != null && !epoch.rotation().evictions().isEmpty();
+    /// See [Denials#add].
+    void denied(JoinFailure reason, ClusterSecret under, String sender) {
+        denials.add(reason, under, sender);
     }
 
     /// Records an authenticated refusal: sealed, or received through the tunnel or with an epoch
@@ -102,7 +83,7 @@ final class Refusals {
     }
 
     void acceptedBy(NodeId member) {
-        denial = null;
+        denials.clear();
         authenticated.remove(member);
         unauthenticated.remove(member);
         gossip.peerEpochs().remove(member);
@@ -116,7 +97,7 @@ final class Refusals {
     /// Why this node is no longer a member; null while it is one. A node with a live peer is not
     /// outdated: the member that is ahead may have rotated on its own during a partition.
     @Nullable Finding exclusion() {
-        Finding denied = denial;
+        Finding denied = denials.believed();
         if (denied != null || !isAlone() || !gossip.pendingPeers().isEmpty()) {
             return denied;
         }
@@ -153,6 +134,10 @@ final class Refusals {
         Finding excluded = exclusion();
         if (excluded != null) { // this alone explains why others refuse this node
             return List.of(excluded);
+        }
+        Finding doubted = denials.doubted();
+        if (doubted != null) {
+            return List.of(doubted);
         }
         List<Finding> found = new ArrayList<>();
         List<NodeRecord> others = new ArrayList<>();

@@ -128,7 +128,7 @@ public final class Rejoiner {
         for (JoinAddress address : addresses) {
             try {
                 int newest = gossip.keyring().newest().tag();
-                JoinDialer.Welcome welcome = join(address, gossip.keyring().secrets());
+                JoinDialer.Welcome welcome = join(address);
                 refusals.notRefusedAt(address);
                 accept(welcome);
                 if (gossip.keyring().newest().tag() != newest) {
@@ -159,7 +159,7 @@ public final class Rejoiner {
     /// the two derive different preshared keys, so the record cannot travel through the tunnel.
     private void presentNewSecret(JoinAddress address) {
         try {
-            join(address, gossip.keyring().secrets());
+            join(address);
         } catch (JoinDialer.NotJoinedException e) { // the member tries the new secret later
             LOG.log(Level.DEBUG, "new record not delivered reason={0}", e.getMessage());
         }
@@ -203,7 +203,7 @@ public final class Rejoiner {
                 gossip.keyring().secrets().stream().filter(it -> it.tag() == under).toList();
         try {
             if (!shared.isEmpty()) {
-                accept(join(new JoinAddress.Tcp(inTunnel), shared));
+                accept(join(new JoinAddress.Tcp(inTunnel), shared, holder.name()));
             }
         } catch (JoinDialer.NotJoinedException e) {
             // The tunnel authenticates even a REFUSED frame.
@@ -228,8 +228,13 @@ public final class Rejoiner {
         handler.welcome(welcome);
     }
 
+    private JoinDialer.Welcome join(JoinAddress address) throws JoinDialer.NotJoinedException {
+        return join(address, gossip.keyring().secrets(), "the node at " + address);
+    }
+
     /// Tries the secrets in order, since a member may still use an older one.
-    private JoinDialer.Welcome join(JoinAddress address, List<ClusterSecret> secrets)
+    private JoinDialer.Welcome join(
+            JoinAddress address, List<ClusterSecret> secrets, String responder)
             throws JoinDialer.NotJoinedException {
         for (int i = 0; ; i++) {
             ClusterSecret secret = secrets.get(i);
@@ -239,7 +244,7 @@ public final class Rejoiner {
             } catch (JoinDialer.NotJoinedException e) {
                 JoinFailure reason = e.reason();
                 if (reason != null && isDenial(e)) {
-                    refusals.denied(reason, secret);
+                    refusals.denied(reason, secret, responder);
                 }
                 if (reason != JoinFailure.WRONG_SECRET || i == secrets.size() - 1) {
                     throw e;

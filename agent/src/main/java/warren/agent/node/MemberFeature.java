@@ -11,6 +11,7 @@ import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.NodeLookup;
+import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
@@ -28,7 +29,8 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
         registry.addRoute(Routes.SECRET, _ -> report.secret());
         registry.addRoute(Routes.LAGGING_NODES, _ -> report.laggingNodes());
         registry.addRoute(Routes.ROTATE_SECRET, _ -> rotate());
-        registry.addRoute(Routes.EVICT, this::evict);
+        registry.addRoute(Routes.EVICT, this::evictAsMember);
+        registry.addRoute(Routes.FORCE_EVICT, this::evict);
         registry.addFindings(Check.MEMBER, core.rejoiner()::problems);
         registry.addFindings(
                 Check.MEMBER,
@@ -45,8 +47,17 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
         return report.secret();
     }
 
+    private NodeRef evictAsMember(NodeRequest request) throws IOException {
+        String excluded = core.rejoiner().exclusionReason();
+        if (excluded != null) {
+            throw Refusal.of(
+                    excluded,
+                    "evict from another node instead. If a malicious member has only pretended to exclude this node, add --force");
+        }
+        return evict(request);
+    }
+
     private NodeRef evict(NodeRequest request) throws IOException {
-        core.rejoiner().requireMember();
         PendingPeer pending = NodeLookup.findPending(request.node(), core.gossip());
         if (pending != null) {
             core.gossip().secrets().evict(pending.id(), pending.name());

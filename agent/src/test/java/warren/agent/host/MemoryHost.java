@@ -287,6 +287,11 @@ public final class MemoryHost implements Host {
         dropsAgentDatagrams = drop;
     }
 
+    /// Delivers a gossip datagram as if it had come through the tunnel.
+    public void receiveGossip(IpAddress from, byte[] payload) throws IOException {
+        receive(nodeAddress(), Gossip.PORT, from, payload);
+    }
+
     private void receive(IpAddress to, int port, IpAddress from, byte[] payload) {
         Gossiping open = sockets.get(port);
         if (open != null && open.own.equals(to) && !dropsAgentDatagrams) {

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.member;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.Host;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.join.JoinFailure;
+import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.Epoch;
+import warren.cluster.secret.Epochs;
+import warren.control.Finding;
+
+/// Decides whether to believe a member that says that this node is evicted or outdated.
+/// Thread-safe.
+///
+/// Any member can seal such a denial, so it proves nothing. But all members drop a node that is
+/// really excluded. A denial therefore excludes this node only while no peer is alive.
+final class Denials {
+    private record Denial(
+            JoinFailure reason, ClusterSecret under, String sender, long nanos, boolean wasAlone) {
+        ProblemCode code() {
+            return reason == JoinFailure.EVICTED
+                    ? ProblemCode.EVICTED
+                    : ProblemCode.SECRET_OUTDATED;
+        }
+
+        String cause() {
+            return reason == JoinFailure.EVICTED
+                    ? "this node was evicted from the cluster"
+                    : "the cluster rotated its secret and has no earlier record of this node";
+        }
+    }
+
+    private final Host host;
+    private final GossipLoop gossip;
+    private volatile @Nullable Denial last;
+
+    Denials(Host host, GossipLoop gossip) {
+        this.host = host;
+        this.gossip = gossip;
+    }
+
+    /// @param reason `EVICTED` or `OUTDATED`
+    /// @param sender names the member in messages
+    void add(JoinFailure reason, ClusterSecret under, String sender) {
+        Denial denial = new Denial(reason, under, sender, host.nanoTime(), isAlone());
+        if (applies(denial)) {
+            last = denial;
+        }
+    }
+
+    void clear() {
+        last = null;
+    }
+
+    /// Why this node is no longer a member; null unless a denial is believed.
+    @Nullable Finding believed() {
+        Denial denial = last;
+        return denial != null && applies(denial) && isAlone()
+                ? denial.code().of(denial.cause(), Refusals.REJOIN)
+                : null;
+    }
+
+    /// Reports a denial that live peers contradict. Those peers may have been excluded as well.
+    @Nullable Finding doubted() {
+        Denial denial = last;
+        if (denial == null || !applies(denial) || isAlone()) {
+            return null;
+        }
+        return denial.code()
+                .of(
+                        denial.sender
+                                + " says that "
+                                + denial.cause()
+                                + ", but some peers are still alive",
+                        "check `warren peers` on a node that you trust. If this node is missing there, "
+                                + Refusals.REJOIN
+                                + "; otherwise evict "
+                                + denial.sender);
+    }
+
+    /// A denial under an older secret may come from a member that was misled or evicted since.
+    private boolean applies(Denial denial) {
+        boolean recent = host.nanoTime() - denial.nanos < Refusals.VALID_NANOS;
+        if (!recent && !(denial.wasAlone && isAlone())) {
+            return false;
+        }
+        List<Epoch> newer =
+                gossip.keyring().epochs().stream()
+                        .takeWhile(epoch -> !epoch.secret().equals(denial.under))
+                        .toList();
+        if (denial.reason == JoinFailure.OUTDATED) {
+            return newer.isEmpty() && gossip.pendingPeers().isEmpty();
+        }
+        return newer.isEmpty()
+                || (isAlone()
+                        && newer.size() < Epochs.KEPT
+                        && newer.stream().noneMatch(Denials::evicts));
+    }
+
+    private static boolean evicts(Epoch epoch) {
+        return epoch.rotation() != null && !epoch.rotation().evictions().isEmpty();
+    }
+
+    private boolean isAlone() {
+        return gossip.view().alive().isEmpty();
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import warren.agent.host.JoinHandler;
+import warren.agent.store.SavedNode;
+import warren.cluster.gossip.ExtremeGossip;
+import warren.cluster.join.JoinResponder;
+import warren.cluster.join.JoinStep;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.KnownNode;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.Nodes;
+import warren.cluster.secret.Epoch;
+import warren.cluster.secret.Eviction;
+import warren.control.NodeRequest;
+import warren.net.IpAddress;
+
+/// Misuses the keys of an agent in memory.
+final class MaliciousMember {
+    final ExtremeGossip gossip;
+    private final Agents.Agent agent;
+    private final SavedNode node;
+
+    MaliciousMember(Agents.Agent agent, Random random) throws IOException {
+        this.agent = agent;
+        this.node = agent.saved();
+        this.gossip =
+                new ExtremeGossip(
+                        node.cluster().id(), node.identity(), node.secrets(), node.own(), random);
+    }
+
+    NodeRequest request() {
+        return new NodeRequest(node.identity().id().toString());
+    }
+
+    void send(Agents.Agent victim, byte[] datagram) throws IOException {
+        victim.host()
+                .receiveGossip(NodeAddress.of(node.cluster().id(), node.identity().id()), datagram);
+    }
+
+    /// Tells every node that connects that it was evicted, or else that it is outdated.
+    void denyEveryone(boolean asEvicted) throws IOException {
+        agent.host().listen(node.own().content().joinPort(), new Denier(node, asEvicted));
+    }
+
+    private record Denier(SavedNode node, boolean asEvicted)
+            implements JoinHandler, JoinResponder.Cluster {
+        @Override
+        public JoinResponder responder() {
+            return new JoinResponder(
+                    node.cluster().id(), node.secrets(), node.identity(), this, new Random(1));
+        }
+
+        @Override
+        public void install(JoinStep.Install wanted, IpAddress source) {
+            throw new AssertionError("no node is admitted");
+        }
+
+        @Override
+        public ClusterDescriptor descriptor() {
+            return node.cluster();
+        }
+
+        @Override
+        public boolean isEvicted(NodeId id) {
+            return asEvicted;
+        }
+
+        @Override
+        public boolean isMember(NodeId id) {
+            return false;
+        }
+
+        @Override
+        public List<Epoch> epochs() {
+            return List.of(new Epoch(Nodes.secret(-1), null));
+        }
+
+        @Override
+        public List<Eviction> evictions() {
+            return List.of();
+        }
+
+        @Override
+        public List<KnownNode> known() {
+            return List.of();
+        }
+    }
+}
