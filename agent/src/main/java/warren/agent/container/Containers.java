@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -153,6 +154,11 @@ public final class Containers {
     /// See [AddressPlan#setEphemeral].
     public void setEphemeral(boolean ephemeral) {
         plan.setEphemeral(ephemeral);
+    }
+
+    /// See [AddressPlan#useClock].
+    public void useClock(InstantSource clock) {
+        plan.useClock(clock);
     }
 
     /// See [AddressPlan#limitClaims].

@@ -27,6 +27,7 @@ import warren.cluster.gossip.Gossip;
 import warren.cluster.gossip.GossipDrop;
 import warren.cluster.gossip.GossipEvent;
 import warren.cluster.join.JoinStep;
+import warren.cluster.node.CounterCeiling;
 import warren.cluster.node.DroppedMember;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
@@ -48,11 +49,6 @@ import warren.net.WebSocketUrl;
 /// file. Public methods may be called from any thread.
 public final class GossipLoop implements KeyPublisher {
     private static final Logger LOG = System.getLogger(GossipLoop.class.getName());
-
-    /// How far ahead of our own sequence number a member's claim about our record may be. The
-    /// member need not prove the claim, and after a number near the maximum this node could publish
-    /// nothing more.
-    private static final long MAX_SEQUENCE_LEAD = 1L << 32;
 
     private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -395,7 +391,9 @@ public final class GossipLoop implements KeyPublisher {
                     if (records.hasLeft()) {
                         throw new IOException("this node has left the cluster");
                     }
-                    if (sequence - records.own().sequence() > MAX_SEQUENCE_LEAD) {
+                    // A member need not prove its claim, and could repeat it until numbers run out.
+                    if (sequence
+                            > Math.max(records.own().sequence(), CounterCeiling.ofEvents(host))) {
                         throw new IOException(
                                 "a member claims to hold this node's record #" + sequence);
                     }

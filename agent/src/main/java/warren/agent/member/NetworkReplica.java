@@ -27,6 +27,7 @@ public final class NetworkReplica {
     private final Gossip gossip;
     private final NodeFiles files;
     private NetworkTable saved = NetworkTable.EMPTY;
+    private long reserved;
     private volatile NetworkTable table = NetworkTable.EMPTY;
     private volatile Runnable listener = () -> {};
 
@@ -59,15 +60,22 @@ public final class NetworkReplica {
     public void reserve(long subnets) {
         loop.offer(
                 () -> {
-                    NodeId self = gossip.own().id();
-                    if (table.reservedBy(self) != subnets) {
-                        write(new Reservation(self, version(Reservation.key(self)), subnets));
-                    }
+                    reserved = subnets;
+                    publishReservation();
                 });
+    }
+
+    /// Also corrects a reservation that another member has made in this node's name.
+    private void publishReservation() throws IOException {
+        NodeId self = gossip.own().id();
+        if (table.reservedBy(self) != reserved) {
+            write(new Reservation(self, version(Reservation.key(self)), reserved));
+        }
     }
 
     /// A damaged file does not stop the node: peers have copies, and Docker keeps its networks.
     void restore() {
+        gossip.useClock(host);
         try {
             gossip.restoreNetworks(files.networks(), host.nanoTime());
         } catch (IOException | IllegalArgumentException e) {
@@ -75,6 +83,7 @@ public final class NetworkReplica {
         }
         saved = gossip.networks();
         table = saved;
+        reserved = table.reservedBy(gossip.own().id());
     }
 
     /// Publishes what gossip has learned to other threads.
@@ -91,6 +100,7 @@ public final class NetworkReplica {
             return;
         }
         try {
+            publishReservation();
             files.saveNetworks(table);
             saved = table;
         } catch (IOException e) {
@@ -103,14 +113,7 @@ public final class NetworkReplica {
     }
 
     private void write(NetworkEntry entry) throws IOException {
-        NetworkTable next = table.merge(List.of(entry));
-        if (!entry.equals(next.get(entry.key()))) {
-            throw new IOException(
-                    "cannot change "
-                            + entry.key()
-                            + ": the network table has entries dated in the future");
-        }
-        files.saveNetworks(next);
+        files.saveNetworks(table.merge(List.of(entry)));
         gossip.publishNetwork(entry, host.nanoTime());
         saved = gossip.networks();
         refresh();

@@ -81,6 +81,7 @@ final class DataPlane implements Feature {
         RuntimeBackup backup = RuntimeBackup.in(config.runDirectory());
         access = new AccessControl(core.files().directory(), backup, core.self(), host.random());
         containers.setEphemeral(core.saved().settings().forgetAfter() != null);
+        containers.useClock(host);
         containers.avoid(gossip::pendingPeers);
         containers.withhold(() -> access.granted(map.get()));
         keyOwners = new KeyOwners(core.files());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.address;
 
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.CounterCeiling;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
@@ -87,6 +90,7 @@ public final class AddressPlan {
     private long cursor;
 
     private boolean ephemeral;
+    private InstantSource clock = InstantSource.fixed(Instant.EPOCH);
 
     /// Cached, because most calls pass the same list of members as the previous call.
     private @Nullable PeerClaims peerClaims;
@@ -105,6 +109,11 @@ public final class AddressPlan {
     /// @param recordExcess the [RecordBudget#excess] of the record with the given claims
     public void limitClaims(ToIntFunction<List<Claim>> recordExcess) {
         excess = recordExcess;
+    }
+
+    /// Sets the wall clock for the [CounterCeiling] of Lamport counters.
+    public void useClock(InstantSource wallClock) {
+        clock = wallClock;
     }
 
     /// Sets whether this node is ephemeral. Such a node claims only what it needs of an isolated
@@ -168,6 +177,12 @@ public final class AddressPlan {
             peerClaims = new PeerClaims(network, self, members, pendingPeers);
         }
         return peerClaims;
+    }
+
+    private void observe(PeerClaims others) {
+        long ceiling = CounterCeiling.ofEvents(clock);
+        claims.observe(others.highestLamport(ceiling));
+        claims.limitLamport(ceiling);
     }
 
     private void compareClaims(PeerClaims others, long nowNanos) {
@@ -284,7 +299,7 @@ public final class AddressPlan {
     /// Claims a first block if there is none, so that the first container need not wait.
     public void prepare(Collection<Member> others, long nowNanos) {
         PeerClaims claimed = claimsOf(others);
-        claims.observe(claimed.highestLamport());
+        observe(claimed);
         if (claims.blocks(network.common()).isEmpty()) {
             claimBlock(network.common(), claimed, nowNanos);
         }
@@ -295,7 +310,7 @@ public final class AddressPlan {
     /// need. Returns the addresses that are in use here but that another node has won.
     public List<Conflict> resolve(Collection<Member> others, long nowNanos) {
         PeerClaims claimed = claimsOf(others);
-        claims.observe(claimed.highestLamport());
+        observe(claimed);
         compareClaims(claimed, nowNanos);
         dropUnused(nowNanos);
         blockRelease.releaseEmpty(Set.copyOf(allocations.values()), nowNanos);
@@ -491,7 +506,7 @@ public final class AddressPlan {
     }
 
     private OwnClaim claim(IpPrefix prefix, boolean isBlock, PeerClaims others, long nowNanos) {
-        claims.observe(others.highestLamport());
+        observe(others);
         // The owner of the block around a fixed address needs time to hear of the claim and to
         // object.
         long settle = !isBlock && others.isOwned(prefix) ? 2 * SETTLE_NANOS : SETTLE_NANOS;
@@ -510,7 +525,11 @@ public final class AddressPlan {
         }
         long next =
                 Math.min(
-                        Math.max(claims.lamport(), others.highestLamport()) + 1, Claim.MAX_LAMPORT);
+                        Math.max(
+                                        claims.lamport(),
+                                        others.highestLamport(CounterCeiling.ofEvents(clock)))
+                                + 1,
+                        Claim.MAX_LAMPORT);
         List<Claim> grown = new ArrayList<>(claims());
         grown.add(new Claim(prefix, next, prefix.isSingle()));
         int bytes = claims.size() == 0 ? 0 : excess.applyAsInt(grown);

@@ -116,6 +116,11 @@ final class OwnClaims {
         lamport = Math.max(lamport, seen);
     }
 
+    /// Lowers a counter that an earlier release has adopted from a malicious member.
+    void limitLamport(long ceiling) {
+        lamport = Math.min(lamport, ceiling);
+    }
+
     long nextLamport() {
         lamport = Math.min(lamport + 1, Claim.MAX_LAMPORT);
         return lamport;

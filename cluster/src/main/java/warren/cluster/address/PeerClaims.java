@@ -98,8 +98,12 @@ final class PeerClaims {
         return (int) all.stream().filter(theirs -> subnet.contains(theirs.claim.prefix())).count();
     }
 
-    long highestLamport() {
-        return all.stream().mapToLong(theirs -> theirs.claim.lamport()).max().orElse(0);
+    long highestLamport(long ceiling) {
+        return all.stream()
+                .mapToLong(theirs -> theirs.claim.lamport())
+                .filter(it -> it <= ceiling)
+                .max()
+                .orElse(0);
     }
 
     /// The prefixes in which we may claim no block. Dead nodes count, since they may come back.

@@ -2,6 +2,7 @@
 package warren.cluster.gossip;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -325,6 +326,11 @@ public final class Gossip {
     /// The named networks. [#onDatagram] may replace the table, and emits no event for that.
     public NetworkTable networks() {
         return parts.networks.table();
+    }
+
+    /// Sets the wall clock that limits the versions of networks. Call it before [#restoreNetworks].
+    public void useClock(InstantSource wallClock) {
+        parts.networks.useClock(wallClock);
     }
 
     public void restoreNetworks(List<NetworkEntry> saved, long nowNanos) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -12,6 +14,7 @@ import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Capability;
+import warren.cluster.node.CounterCeiling;
 import warren.cluster.node.LabelledHash;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
@@ -30,6 +33,7 @@ final class NetworkExchange {
     private final GossipContext context;
     private NetworkTable table = NetworkTable.EMPTY;
     private int @Nullable [] digest;
+    private InstantSource clock = InstantSource.fixed(Instant.EPOCH);
 
     NetworkExchange(GossipContext context) {
         this.context = context;
@@ -39,15 +43,38 @@ final class NetworkExchange {
         return table;
     }
 
+    void useClock(InstantSource wallClock) {
+        clock = wallClock;
+    }
+
+    /// Earlier releases saved entries with any version. Such a network is kept, and dated now.
     void restore(List<NetworkEntry> saved, long nowNanos) {
-        merge(saved, nowNanos);
+        List<NetworkEntry> kept = new ArrayList<>();
+        for (NetworkEntry entry : saved) {
+            if (isPlausible(entry)) {
+                kept.add(entry);
+            } else if (entry instanceof NetworkEntry.Definition it) {
+                kept.add(
+                        new NetworkEntry.Definition(
+                                it.name(), clock.millis(), it.subnet(), it.internal()));
+            }
+        }
+        merge(kept, nowNanos);
+    }
+
+    private boolean isPlausible(NetworkEntry entry) {
+        return entry.version() <= CounterCeiling.ofMillis(clock);
     }
 
     /// Merges entries and forwards those that are new.
     ///
     /// @param from null if this node wrote them
     void onEntries(@Nullable MemberEntry from, List<NetworkEntry> entries, long nowNanos) {
-        List<NetworkEntry> newer = entries.stream().filter(table::isNews).toList();
+        List<NetworkEntry> newer =
+                entries.stream()
+                        .filter(entry -> from == null || isPlausible(entry))
+                        .filter(table::isNews)
+                        .toList();
         if (newer.isEmpty()) {
             return;
         }

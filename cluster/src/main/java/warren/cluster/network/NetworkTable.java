@@ -79,13 +79,12 @@ public final class NetworkTable {
         return get(Reservation.key(node)) instanceof Reservation it ? it.subnets() : 0;
     }
 
-    /// The version for a new entry with this key. The version saturates at `Long.MAX_VALUE`. A
-    /// tombstone wins a tie, so a network can be removed even then.
+    /// The version for a new entry with any key. It exceeds all versions in the table, so that a
+    /// full table does not drop the new entry first. The version saturates at `Long.MAX_VALUE`.
     public long nextVersion(String key, long nowMillis) {
-        NetworkEntry held = get(key);
-        return held == null
-                ? nowMillis
-                : Math.max(nowMillis, Math.min(held.version(), Long.MAX_VALUE - 1) + 1);
+        return entries.values().stream()
+                .mapToLong(held -> Math.min(held.version(), Long.MAX_VALUE - 1) + 1)
+                .reduce(nowMillis, Math::max);
     }
 
     /// Picks a subnet that no named network uses and that `free` accepts. The search starts at a
