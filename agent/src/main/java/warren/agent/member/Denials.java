@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.join.JoinFailure;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Epochs;
@@ -18,7 +20,11 @@ import warren.control.Finding;
 /// really excluded. A denial therefore excludes this node only while no peer is alive.
 final class Denials {
     private record Denial(
-            JoinFailure reason, ClusterSecret under, String sender, long nanos, boolean wasAlone) {
+            JoinFailure reason,
+            ClusterSecret under,
+            @Nullable NodeRecord sender,
+            long nanos,
+            boolean wasAlone) {
         ProblemCode code() {
             return reason == JoinFailure.EVICTED
                     ? ProblemCode.EVICTED
@@ -42,16 +48,19 @@ final class Denials {
     }
 
     /// @param reason `EVICTED` or `OUTDATED`
-    /// @param sender names the member in messages
-    void add(JoinFailure reason, ClusterSecret under, String sender) {
+    /// @param sender null unless the tunnel has authenticated the member
+    void add(JoinFailure reason, ClusterSecret under, @Nullable NodeRecord sender) {
         Denial denial = new Denial(reason, under, sender, host.nanoTime(), isAlone());
         if (applies(denial)) {
             last = denial;
         }
     }
 
-    void clear() {
-        last = null;
+    /// Notes that a member has accepted this node. A peer that was alive anyway proves nothing new.
+    void acceptedBy(NodeId member) {
+        if (gossip.view().alive().stream().noneMatch(it -> it.id().equals(member))) {
+            last = null;
+        }
     }
 
     /// Why this node is no longer a member; null unless a denial is believed.
@@ -68,16 +77,15 @@ final class Denials {
         if (denial == null || !applies(denial) || isAlone()) {
             return null;
         }
-        return denial.code()
-                .of(
-                        denial.sender
-                                + " says that "
-                                + denial.cause()
-                                + ", but some peers are still alive",
-                        "check `warren peers` on a node that you trust. If this node is missing there, "
-                                + Refusals.REJOIN
-                                + "; otherwise evict "
-                                + denial.sender);
+        NodeRecord sender = denial.sender;
+        return ProblemCode.SECRET_MISMATCH.of(
+                "%s says that %s, but some peers are still alive"
+                        .formatted(sender == null ? "a member" : sender.name(), denial.cause()),
+                "check `warren peers` on a node that you trust. If this node is missing there, "
+                        + Refusals.REJOIN
+                        + (sender == null
+                                ? ""
+                                : "; otherwise run `warren evict " + sender.id() + "`"));
     }
 
     /// A denial under an older secret may come from a member that was misled or evicted since.

@@ -27,7 +27,6 @@ import warren.cluster.gossip.Gossip;
 import warren.cluster.gossip.GossipDrop;
 import warren.cluster.gossip.GossipEvent;
 import warren.cluster.join.JoinStep;
-import warren.cluster.node.CounterCeiling;
 import warren.cluster.node.DroppedMember;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
@@ -390,12 +389,6 @@ public final class GossipLoop implements KeyPublisher {
                 () -> {
                     if (records.hasLeft()) {
                         throw new IOException("this node has left the cluster");
-                    }
-                    // A member need not prove its claim, and could repeat it until numbers run out.
-                    if (sequence
-                            > Math.max(records.own().sequence(), CounterCeiling.ofEvents(host))) {
-                        throw new IOException(
-                                "a member claims to hold this node's record #" + sequence);
                     }
                     publishNow(content -> content, sequence);
                     return records.own();

@@ -13,6 +13,7 @@ import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.CounterCeiling;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
@@ -107,6 +108,10 @@ public record JoinDialer(
         try {
             return dial(seed, target, records, 0);
         } catch (StaleRecord stale) {
+            // A member need not prove its claim, and could use up this node's sequence numbers.
+            if (stale.sequence > CounterCeiling.ofEvents(host)) {
+                throw stale;
+            }
             return dial(seed, target, records, stale.sequence);
         }
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.store.NodeFiles;
@@ -22,12 +23,16 @@ import warren.cluster.node.NodeId;
 public final class NetworkReplica {
     private static final Logger LOG = System.getLogger(NetworkReplica.class.getName());
 
+    /// Two clones of a node would otherwise correct each other without a pause.
+    private static final long CORRECTION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Host host;
     private final Loop loop;
     private final Gossip gossip;
     private final NodeFiles files;
     private NetworkTable saved = NetworkTable.EMPTY;
     private long reserved;
+    private long correctedNanos;
     private volatile NetworkTable table = NetworkTable.EMPTY;
     private volatile Runnable listener = () -> {};
 
@@ -36,6 +41,7 @@ public final class NetworkReplica {
         this.loop = loop;
         this.gossip = gossip;
         this.files = files;
+        this.correctedNanos = host.nanoTime();
     }
 
     public NetworkTable table() {
@@ -96,13 +102,16 @@ public final class NetworkReplica {
 
     /// After a failure, `status` reports the state directory and the next call tries again.
     void saveIfChanged() {
-        if (saved == table) {
-            return;
-        }
         try {
-            publishReservation();
-            files.saveNetworks(table);
-            saved = table;
+            if (host.nanoTime() - correctedNanos >= CORRECTION_INTERVAL_NANOS) {
+                correctedNanos = host.nanoTime();
+                publishReservation();
+            }
+            // After a restart, this node would take a false reservation for its own.
+            if (saved != table && table.reservedBy(gossip.own().id()) == reserved) {
+                files.saveNetworks(table);
+                saved = table;
+            }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "networks not saved reason={0}", e.getMessage());
         }

@@ -93,6 +93,12 @@ public final class NodeLookup {
     public static @Nullable Member match(
             String wanted, MembersView view, BiPredicate<String, String> same)
             throws RefusedException {
+        // A full ID wins, or a malicious member could hide behind a node named after its ID.
+        for (Member member : view.members()) {
+            if (same.test(wanted, member.id().toString())) {
+                return member;
+            }
+        }
         List<Member> all = view.members().stream().filter(each -> is(each, wanted, same)).toList();
         List<Member> listed = all.stream().filter(each -> each.state().isListed()).toList();
         List<Member> found = listed.isEmpty() ? all : listed;

@@ -55,7 +55,7 @@ final class Refusals {
     }
 
     /// See [Denials#add].
-    void denied(JoinFailure reason, ClusterSecret under, String sender) {
+    void denied(JoinFailure reason, ClusterSecret under, @Nullable NodeRecord sender) {
         denials.add(reason, under, sender);
     }
 
@@ -83,7 +83,7 @@ final class Refusals {
     }
 
     void acceptedBy(NodeId member) {
-        denials.clear();
+        denials.acceptedBy(member);
         authenticated.remove(member);
         unauthenticated.remove(member);
         gossip.peerEpochs().remove(member);
@@ -135,10 +135,6 @@ final class Refusals {
         if (excluded != null) { // this alone explains why others refuse this node
             return List.of(excluded);
         }
-        Finding doubted = denials.doubted();
-        if (doubted != null) {
-            return List.of(doubted);
-        }
         List<Finding> found = new ArrayList<>();
         List<NodeRecord> others = new ArrayList<>();
         for (NodeRecord record :
@@ -152,6 +148,10 @@ final class Refusals {
         }
         if (!others.isEmpty()) {
             found.addFirst(incompatible(others));
+        }
+        Finding doubted = denials.doubted();
+        if (doubted != null) {
+            found.add(doubted);
         }
         return found;
     }

@@ -74,6 +74,11 @@ public final class Rejoiner {
     }
 
     /// Why this node is no longer a member, and what to do; null while it is one.
+    public @Nullable Finding exclusion() {
+        return refusals.exclusion();
+    }
+
+    /// The [#exclusion] as one line.
     public @Nullable String exclusionReason() {
         Finding exclusion = refusals.exclusion();
         return exclusion == null ? null : exclusion.line();
@@ -203,7 +208,7 @@ public final class Rejoiner {
                 gossip.keyring().secrets().stream().filter(it -> it.tag() == under).toList();
         try {
             if (!shared.isEmpty()) {
-                accept(join(new JoinAddress.Tcp(inTunnel), shared, holder.name()));
+                accept(join(new JoinAddress.Tcp(inTunnel), shared, holder));
             }
         } catch (JoinDialer.NotJoinedException e) {
             // The tunnel authenticates even a REFUSED frame.
@@ -229,12 +234,12 @@ public final class Rejoiner {
     }
 
     private JoinDialer.Welcome join(JoinAddress address) throws JoinDialer.NotJoinedException {
-        return join(address, gossip.keyring().secrets(), "the node at " + address);
+        return join(address, gossip.keyring().secrets(), null);
     }
 
     /// Tries the secrets in order, since a member may still use an older one.
     private JoinDialer.Welcome join(
-            JoinAddress address, List<ClusterSecret> secrets, String responder)
+            JoinAddress address, List<ClusterSecret> secrets, @Nullable NodeRecord responder)
             throws JoinDialer.NotJoinedException {
         for (int i = 0; ; i++) {
             ClusterSecret secret = secrets.get(i);

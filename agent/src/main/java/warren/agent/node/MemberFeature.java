@@ -16,6 +16,7 @@ import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.store.PendingPeer;
+import warren.control.Finding;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
@@ -48,11 +49,11 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
     }
 
     private NodeRef evictAsMember(NodeRequest request) throws IOException {
-        String excluded = core.rejoiner().exclusionReason();
+        Finding excluded = core.rejoiner().exclusion();
         if (excluded != null) {
             throw Refusal.of(
-                    excluded,
-                    "evict from another node instead. If a malicious member has only pretended to exclude this node, add --force");
+                    excluded.cause(),
+                    "evict from another node instead. If a malicious member has only pretended to exclude this node, run `warren evict NODE --force`");
         }
         return evict(request);
     }

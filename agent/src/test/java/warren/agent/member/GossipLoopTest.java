@@ -122,15 +122,6 @@ class GossipLoopTest {
     }
 
     @Test
-    void rejectsSequenceNumbersNearTheMaximum() throws IOException {
-        assertThrows(IOException.class, () -> gossip.recordAbove(Long.MAX_VALUE));
-        assertThrows(IOException.class, () -> gossip.recordAbove(Long.MAX_VALUE - 1));
-        assertEquals(9, gossip.recordAbove(8).sequence());
-        gossip.recordAbove(1L << 32);
-        assertThrows(IOException.class, () -> gossip.recordAbove(2L << 32), "in several steps");
-    }
-
-    @Test
     void nodesKnownFromDiskAreInTheViewFromTheStart() throws IOException {
         others =
                 IntStream.range(0, 100)

@@ -52,7 +52,8 @@ final class FalseDenialTest {
     void aNodeWithLivePeersStillAdmitsRotatesAndEvicts(boolean asEvicted) throws IOException {
         denyThroughTheTunnel(asEvicted);
         agents.join("new", a);
-        assertProblem(a, "bad says that");
+        assertProblem(a, "warren evict " + liar.request().node());
+        assertFalse(ProblemCode.EVICTED.isIn(a.daemon().status().findings()));
         agents.pass(Duration.ofSeconds(10));
         a.daemon().call(Routes.ROTATE_SECRET);
         a.daemon().call(Routes.EVICT, liar.request());
@@ -82,7 +83,7 @@ final class FalseDenialTest {
                 assertThrows(
                         RefusedException.class,
                         () -> a.daemon().call(Routes.EVICT, liar.request()));
-        assertTrue(String.valueOf(refusal.problem().hint()).contains("add --force"));
+        assertTrue(String.valueOf(refusal.problem().hint()).contains("evict NODE --force"));
 
         a.daemon().call(Routes.FORCE_EVICT, liar.request());
         b.restart();
@@ -100,6 +101,22 @@ final class FalseDenialTest {
         agents.pass(Duration.ofMinutes(8));
         assertProblem(b, "this node was evicted");
         assertProblem(bad, "this node was evicted");
+    }
+
+    @Test
+    void claimsOfNewerRecordsCannotUseUpSequenceNumbers() throws IOException {
+        for (long claimed : new long[] {1L << 32, 2L << 32, Long.MAX_VALUE - 1}) {
+            liar.claimSequence(a.saved(), claimed);
+            liar.send(a, liar.gossip.unknownSecret(a.saved().own()));
+            agents.pass(Duration.ofSeconds(2));
+            assertEquals(1, a.saved().own().sequence() >> 32);
+        }
+    }
+
+    @Test
+    void aNodeNamedAfterAnIdDoesNotShieldThatId() throws IOException {
+        agents.join(liar.request().node(), a);
+        assertEquals("bad", a.daemon().call(Routes.EVICT, liar.request()).name());
     }
 
     private void denyThroughTheTunnel(boolean asEvicted) throws IOException {

@@ -13,6 +13,7 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
@@ -44,10 +45,25 @@ final class MaliciousMember {
 
     /// Tells every node that connects that it was evicted, or else that it is outdated.
     void denyEveryone(boolean asEvicted) throws IOException {
-        agent.host().listen(node.own().content().joinPort(), new Denier(node, asEvicted));
+        agent.host()
+                .listen(node.own().content().joinPort(), new Denier(node, asEvicted, List.of()));
     }
 
-    private record Denier(SavedNode node, boolean asEvicted)
+    /// Tells the victim that the cluster holds its record with this number. Only the number is
+    /// sent, so a real attacker would not need the victim's identity.
+    void claimSequence(SavedNode victim, long sequence) throws IOException {
+        NodeRecord held =
+                NodeRecord.sign(
+                        victim.own().content().withSequence(sequence),
+                        victim.identity(),
+                        node.cluster().id());
+        agent.host()
+                .listen(
+                        node.own().content().joinPort(),
+                        new Denier(node, false, List.of(KnownNode.unheard(held))));
+    }
+
+    private record Denier(SavedNode node, boolean asEvicted, List<KnownNode> known)
             implements JoinHandler, JoinResponder.Cluster {
         @Override
         public JoinResponder responder() {
@@ -56,8 +72,8 @@ final class MaliciousMember {
         }
 
         @Override
-        public void install(JoinStep.Install wanted, IpAddress source) {
-            throw new AssertionError("no node is admitted");
+        public void install(JoinStep.Install wanted, IpAddress source) throws IOException {
+            throw new IOException("no node is admitted");
         }
 
         @Override
@@ -72,7 +88,7 @@ final class MaliciousMember {
 
         @Override
         public boolean isMember(NodeId id) {
-            return false;
+            return !known.isEmpty();
         }
 
         @Override
@@ -82,11 +98,6 @@ final class MaliciousMember {
 
         @Override
         public List<Eviction> evictions() {
-            return List.of();
-        }
-
-        @Override
-        public List<KnownNode> known() {
             return List.of();
         }
     }

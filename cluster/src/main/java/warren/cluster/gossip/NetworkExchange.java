@@ -12,6 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Capability;
 import warren.cluster.node.CounterCeiling;
@@ -47,19 +48,19 @@ final class NetworkExchange {
         clock = wallClock;
     }
 
-    /// Earlier releases saved entries with any version. Such a network is kept, and dated now.
+    /// Earlier releases saved entries with any version. Such a network is kept, with the lowest
+    /// version that takes no subnet from another network, so that it undoes no removal elsewhere.
     void restore(List<NetworkEntry> saved, long nowNanos) {
-        List<NetworkEntry> kept = new ArrayList<>();
+        merge(saved.stream().filter(this::isPlausible).toList(), nowNanos);
         for (NetworkEntry entry : saved) {
-            if (isPlausible(entry)) {
-                kept.add(entry);
-            } else if (entry instanceof NetworkEntry.Definition it) {
-                kept.add(
-                        new NetworkEntry.Definition(
-                                it.name(), clock.millis(), it.subnet(), it.internal()));
+            if (entry instanceof Definition it && !isPlausible(it)) {
+                Definition owner = table.owner(it.subnet());
+                long version = owner == null ? 1 : owner.version() + 1;
+                merge(
+                        List.of(new Definition(it.name(), version, it.subnet(), it.internal())),
+                        nowNanos);
             }
         }
-        merge(kept, nowNanos);
     }
 
     private boolean isPlausible(NetworkEntry entry) {

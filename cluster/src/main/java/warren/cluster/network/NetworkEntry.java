@@ -16,8 +16,8 @@ public sealed interface NetworkEntry {
     /// A network's name, or `@` and a node id.
     String key();
 
-    /// The writer's clock in milliseconds, raised if necessary to exceed all versions that the
-    /// writer knows.
+    /// The writer's clock in milliseconds, raised if necessary to exceed the version of the entry
+    /// that this entry replaces.
     long version();
 
     /// A named network.

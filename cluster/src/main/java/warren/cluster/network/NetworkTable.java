@@ -79,10 +79,12 @@ public final class NetworkTable {
         return get(Reservation.key(node)) instanceof Reservation it ? it.subnets() : 0;
     }
 
-    /// The version for a new entry with any key. It exceeds all versions in the table, so that a
-    /// full table does not drop the new entry first. The version saturates at `Long.MAX_VALUE`.
+    /// The version for a new entry with this key, which saturates at `Long.MAX_VALUE`. In a crowded
+    /// table it exceeds all other versions, so that entries dated in the future are dropped first.
     public long nextVersion(String key, long nowMillis) {
+        boolean crowded = entries.size() > MAX_PER_KIND / 2;
         return entries.values().stream()
+                .filter(held -> crowded || held.key().equals(key))
                 .mapToLong(held -> Math.min(held.version(), Long.MAX_VALUE - 1) + 1)
                 .reduce(nowMillis, Math::max);
     }

@@ -14,7 +14,7 @@ public final class Libcrypto {
         this.name = name;
     }
 
-    /// Empty if the host has no libcrypto 1.1 or 3, or one without ChaCha20-Poly1305 (FIPS).
+    /// Empty if the host has no libcrypto 1.1 to 4, or one without ChaCha20-Poly1305 (FIPS).
     public static Optional<Libcrypto> load() {
         if (find().isEmpty() || !acceptsKey()) {
             return Optional.empty();
