@@ -13,11 +13,11 @@ import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterId;
-import warren.cluster.node.CounterCeiling;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.net.IpAddress;
+import warren.net.limit.CounterCeiling;
 
 /// The joining node's side of the join exchange. Immutable; blocks the calling thread.
 ///

@@ -16,7 +16,6 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.CounterCeiling;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
@@ -25,6 +24,7 @@ import warren.cluster.node.RecordBudget;
 import warren.cluster.store.PendingPeer;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.limit.CounterCeiling;
 
 /// A node's part of the overlay network: the blocks and single addresses it claims, and the
 /// addresses it gives to containers. Confined to the agent's reconcile loop.

@@ -15,10 +15,10 @@ import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Capability;
-import warren.cluster.node.CounterCeiling;
 import warren.cluster.node.LabelledHash;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.net.limit.CounterCeiling;
 
 /// Replicates the [NetworkTable] among nodes with [Capability#NETWORKS]. Changes are flooded over
 /// the ring, and digests repair losses. A node with an empty table starts no exchange. Confined to

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Rate limiting for Warren's own modules. Not part of the public API.
+/// Limits on rates, connections and counters, for Warren's own modules. Not part of the public API.
 @NullMarked
 package warren.net.limit;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.cluster.node;
+package warren.net.limit;
 
 import java.time.InstantSource;
 
