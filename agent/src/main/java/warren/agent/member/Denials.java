@@ -2,6 +2,7 @@
 package warren.agent.member;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.problem.ProblemCode;
@@ -17,8 +18,11 @@ import warren.control.Finding;
 /// Thread-safe.
 ///
 /// Any member can seal such a denial, so it proves nothing. But all members drop a node that is
-/// really excluded. A denial therefore excludes this node only while no peer is alive.
+/// really excluded. A denial therefore excludes this node only while it hears no peer.
 final class Denials {
+    /// Gossip asks a member after this long without a datagram, before its peers count as dead.
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private record Denial(
             JoinFailure reason,
             ClusterSecret under,
@@ -66,7 +70,7 @@ final class Denials {
     /// Why this node is no longer a member; null unless a denial is believed.
     @Nullable Finding believed() {
         Denial denial = last;
-        return denial != null && applies(denial) && isAlone()
+        return denial != null && applies(denial) && hearsNoPeer()
                 ? denial.code().of(denial.cause(), Refusals.REJOIN)
                 : null;
     }
@@ -74,7 +78,7 @@ final class Denials {
     /// Reports a denial that live peers contradict. Those peers may have been excluded as well.
     @Nullable Finding doubted() {
         Denial denial = last;
-        if (denial == null || !applies(denial) || isAlone()) {
+        if (denial == null || !applies(denial) || hearsNoPeer()) {
             return null;
         }
         NodeRecord sender = denial.sender;
@@ -109,6 +113,10 @@ final class Denials {
 
     private static boolean evicts(Epoch epoch) {
         return epoch.rotation() != null && !epoch.rotation().evictions().isEmpty();
+    }
+
+    private boolean hearsNoPeer() {
+        return isAlone() || !gossip.hasHeardSince(host.nanoTime() - SILENCE_NANOS);
     }
 
     private boolean isAlone() {

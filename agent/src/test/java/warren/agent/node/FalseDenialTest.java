@@ -93,6 +93,17 @@ final class FalseDenialTest {
     }
 
     @Test
+    void anEvictedNodeSaysSoFromItsFirstReport() throws IOException {
+        b.daemon().call(Routes.EVICT, new NodeRequest("a"));
+        for (int i = 0; i < 120; i++) {
+            agents.pass(Duration.ofMillis(250));
+            var findings = a.daemon().status().findings();
+            assertFalse(ProblemCode.SECRET_MISMATCH.isIn(findings), findings::toString);
+        }
+        assertTrue(ProblemCode.EVICTED.isIn(a.daemon().status().findings()));
+    }
+
+    @Test
     void twoEvictedNodesSaySoAlthoughTheyHearEachOther() throws IOException {
         agents.cutOff(a);
         a.daemon().call(Routes.EVICT, liar.request());
