@@ -26,6 +26,8 @@ module warren.linux {
             warren.tunnel;
     exports warren.linux.icmp to
             warren.agent;
+    exports warren.linux.privilege to
+            warren.tunnel;
     exports warren.linux.tc to
             warren.agent;
 }

@@ -16,6 +16,7 @@ public final class FileCalls {
     public static final int O_EXCL = 0x80;
     public static final int O_NONBLOCK = 0x800;
     public static final int O_CLOEXEC = 0x80000;
+    public static final int O_PATH = 0x200000;
     public static final int F_GETLK = 5;
     public static final short F_WRLCK = 1;
     // <linux/fcntl.h>

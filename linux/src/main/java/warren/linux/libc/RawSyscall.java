@@ -10,7 +10,9 @@ enum RawSyscall {
     MKNODAT(259, 33),
 
     /// Never exported.
-    BPF(321, 280);
+    BPF(321, 280),
+    /// Never exported.
+    SECCOMP(317, 277);
 
     private static final SystemCall syscall = SystemCall.of("syscall");
 

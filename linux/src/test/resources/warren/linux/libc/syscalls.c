@@ -9,5 +9,6 @@ int main(void) {
     printf("GETTID %d\n", SYS_gettid);
     printf("MKNODAT %d\n", SYS_mknodat);
     printf("BPF %d\n", SYS_bpf);
+    printf("SECCOMP %d\n", SYS_seccomp);
     return 0;
 }

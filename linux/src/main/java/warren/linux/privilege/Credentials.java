@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.linux.privilege;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import warren.linux.errno.ErrnoException;
+import warren.linux.libc.Outcome;
+import warren.linux.libc.PrivilegeCalls;
+
+/// Changes the user and group of all threads of this process, for good.
+///
+/// `capset(2)` changes only the calling thread, so it cannot reach the JVM's own threads. A change
+/// of user does, and the kernel clears the capabilities of each thread that stops being root.
+public final class Credentials {
+    private Credentials() {}
+
+    /// Makes `gid` the only group. Call it before [#becomeUser].
+    public static void becomeGroup(int gid) throws ErrnoException {
+        Outcome.check(PrivilegeCalls.clearGroups(), "setgroups");
+        Outcome.check(PrivilegeCalls.setresgid(gid), "setresgid", gid);
+    }
+
+    /// Afterwards, not even another process of that user can inspect this process's memory.
+    ///
+    /// @throws IOException also if the process has kept capabilities, which happens if it was not
+    ///     root or has the securebit `no_setuid_fixup`
+    public static void becomeUser(int uid) throws IOException {
+        Outcome.check(PrivilegeCalls.setresuid(uid), "setresuid", uid);
+        Outcome.check(PrivilegeCalls.prctl(PrivilegeCalls.PR_SET_DUMPABLE, 0), "PR_SET_DUMPABLE");
+        String status = Files.readString(Path.of("/proc/self/status"), ISO_8859_1);
+        if (!status.contains("CapPrm:\t0000000000000000")) {
+            throw new IOException("the kernel did not clear the capabilities");
+        }
+    }
+}

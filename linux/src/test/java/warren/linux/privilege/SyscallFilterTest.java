@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.linux.privilege;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+import warren.linux.libc.CFunction;
+import warren.linux.libc.Native;
+import warren.linux.libc.Outcome;
+import warren.linux.libc.SocketCalls;
+
+final class SyscallFilterTest {
+    private static final int AF_UNIX = 1;
+    private static final int SOCK_STREAM = 1;
+
+    /// Prints what a thread can do before and after another thread has installed the filter.
+    public static void main(String[] arguments) throws Exception {
+        try (ExecutorService older = Executors.newSingleThreadExecutor()) {
+            System.out.println(older.submit(SyscallFilterTest::allowed).get());
+            SyscallFilter.install();
+            System.out.println(older.submit(SyscallFilterTest::allowed).get());
+        }
+    }
+
+    private static List<String> allowed() {
+        Map<String, Callable<?>> attempts = new TreeMap<>();
+        attempts.put("unix", () -> SocketChannel.open(StandardProtocolFamily.UNIX));
+        attempts.put("tcp", () -> SocketChannel.open(StandardProtocolFamily.INET));
+        attempts.put("program", () -> new ProcessBuilder("true").start().waitFor());
+        attempts.put("stream pair", () -> pair(SOCK_STREAM | SocketCalls.SOCK_CLOEXEC));
+        attempts.put("datagram pair", () -> pair(SocketCalls.SOCK_DGRAM));
+        return attempts.keySet().stream().filter(it -> succeeds(attempts.get(it))).toList();
+    }
+
+    private static int pair(int type) throws IOException {
+        CFunction socketpair =
+                Native.load(List.of("libc.so.6"))
+                        .orElseThrow()
+                        .function("socketpair")
+                        .orElseThrow();
+        try (Arena arena = Arena.ofConfined()) {
+            return Outcome.check(
+                    (int) socketpair.call(AF_UNIX, type, 0, arena.allocate(8).address()),
+                    "socketpair");
+        }
+    }
+
+    private static boolean succeeds(Callable<?> attempt) {
+        try {
+            var _ = attempt.call();
+            return true;
+        } catch (Exception _) {
+            return false;
+        }
+    }
+
+    @Test
+    void noThreadCanOpenAUnixSocketOrRunAProgram() throws Exception {
+        Process child =
+                new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/java",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                getClass().getName())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+
+        assertEquals(
+                List.of("[datagram pair, program, stream pair, tcp, unix]", "[stream pair, tcp]"),
+                child.inputReader(UTF_8).lines().toList());
+        assertEquals(0, child.waitFor());
+    }
+}
