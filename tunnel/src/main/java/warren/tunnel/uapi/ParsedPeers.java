@@ -13,12 +13,17 @@ import warren.net.PublicKey;
 /// large cluster are idle, so a client that polls can skip their unchanged lines. Holds no secret
 /// key. Not thread-safe.
 public final class ParsedPeers {
+    private static final long KEY_LINE_BYTES = "public_key=\n".length() + 64L;
+
     /// @param text the lines after the peer's keys; never changed
     /// @param state what those lines say, without the preshared key
     @SuppressWarnings("ArrayRecordComponent") // entries are not compared
     record Entry(byte[] text, PeerState state) {}
 
     private final Map<PublicKey, Entry> entries = new HashMap<>();
+
+    /// How long a response with all entries would be.
+    private long bytes;
 
     /// Starts without peers.
     public ParsedPeers() {}
@@ -28,7 +33,16 @@ public final class ParsedPeers {
     }
 
     void put(Entry entry) {
-        entries.put(entry.state.publicKey(), entry);
+        Entry replaced = entries.put(entry.state.publicKey(), entry);
+        bytes += size(entry) - (replaced == null ? 0 : size(replaced));
+        if (bytes > UapiLimits.RESPONSE_BYTES) { // only a series of false responses gets here
+            entries.clear();
+            bytes = 0;
+        }
+    }
+
+    private static long size(Entry entry) {
+        return KEY_LINE_BYTES + entry.text.length;
     }
 
     /// Forgets the peers that the device no longer has.
@@ -37,6 +51,7 @@ public final class ParsedPeers {
             entries.keySet()
                     .retainAll(
                             peers.stream().map(PeerState::publicKey).collect(Collectors.toSet()));
+            bytes = entries.values().stream().mapToLong(ParsedPeers::size).sum();
         }
     }
 }

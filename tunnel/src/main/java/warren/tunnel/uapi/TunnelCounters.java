@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.uapi;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -28,13 +24,11 @@ public record TunnelCounters(long handshakes, Map<String, Long> drops) {
         out.end();
     }
 
-    static TunnelCounters read(InputStream in) throws IOException {
-        var reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.US_ASCII));
+    static TunnelCounters read(UapiInput in) throws IOException {
         long handshakes = 0;
         Map<String, Long> drops = new TreeMap<>();
-        for (String line = reader.readLine();
-                line != null && !line.isEmpty();
-                line = reader.readLine()) {
+        while (in.next() == UapiInput.Kind.LINE && in.consumed() <= UapiLimits.COUNTERS_BYTES) {
+            String line = in.text();
             if (line.equals("errno=0")) {
                 return new TunnelCounters(handshakes, drops);
             }

@@ -69,7 +69,7 @@ public final class UapiClient {
                 UapiConnection connection = UapiConnection.open(socket, TIMEOUT)) {
             out.text("counters=1\n\n");
             connection.write(out.bytes());
-            return TunnelCounters.read(connection.input());
+            return TunnelCounters.read(new UapiInput(connection.input()));
         }
     }
 

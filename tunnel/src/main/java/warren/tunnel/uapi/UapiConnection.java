@@ -28,13 +28,14 @@ final class UapiConnection implements AutoCloseable {
         this.channel = channel;
         this.selector = selector;
         this.deadlineNanos = System.nanoTime() + timeout.toNanos();
-        channel.configureBlocking(false);
         this.key = channel.register(selector, 0);
     }
 
     static UapiConnection open(Path socket, Duration timeout) throws IOException {
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
+            // A blocking call would wait forever for a device whose backlog stays full.
+            channel.configureBlocking(false);
             channel.connect(UnixDomainSocketAddress.of(socket));
             Selector selector = Selector.open();
             try {

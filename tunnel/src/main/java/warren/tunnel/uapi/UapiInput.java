@@ -121,6 +121,11 @@ final class UapiInput implements AutoCloseable {
         return UapiKey.of(line, Math.max(0, equalsSign()));
     }
 
+    /// The whole line; only for lines that are not secret.
+    String text() {
+        return new String(line, 0, length, StandardCharsets.ISO_8859_1);
+    }
+
     /// The text after the `=`; only for values that are not secret.
     String value() {
         int from = equalsSign() + 1;

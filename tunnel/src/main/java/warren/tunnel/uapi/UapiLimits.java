@@ -11,8 +11,12 @@ final class UapiLimits {
     /// still a fraction of the process's heap.
     static final int REQUEST_BYTES = 4 << 20;
 
-    /// The largest response that the client accepts.
-    static final int RESPONSE_BYTES = 64 << 20;
+    /// The largest response that the client accepts: twice the largest request, because of the
+    /// counters. A compromised device must not be able to exhaust the agent's heap.
+    static final int RESPONSE_BYTES = 8 << 20;
+
+    /// The largest response to `counters=1`, which has about twenty lines.
+    static final int COUNTERS_BYTES = 8192;
 
     /// Connections at a time; `wg` uses one for a moment, each monitor keeps one.
     static final int CONNECTIONS = 64;
