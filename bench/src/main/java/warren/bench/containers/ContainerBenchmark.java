@@ -2,10 +2,12 @@
 package warren.bench.containers;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import warren.bench.tunnel.Origin;
+import warren.lab.Command;
 import warren.lab.Resources;
 import warren.lab.Wiring;
 
@@ -24,7 +26,11 @@ public final class ContainerBenchmark {
         List<Supplier<TwoHosts>> setups;
         try {
             options = ContainerOptions.parse(words);
-            setups = options.selectRows(contenders(options.comparison(), options.wiring()));
+            setups =
+                    options.selectRows(
+                            options.against().isEmpty()
+                                    ? contenders(options.comparison(), options.wiring())
+                                    : twoBuilds(options));
         } catch (IllegalArgumentException e) {
             System.err.print(e.getMessage() + "\n" + ContainerOptions.USAGE);
             System.exit(2);
@@ -54,12 +60,29 @@ public final class ContainerBenchmark {
             Rounds.print(Rounds.measure(all, effort));
             if (options.comparison().equals("--docker") && options.rows().isEmpty()) {
                 System.out.println(WithDocker.starts(all.getFirst(), all.getLast()));
-            } else if (options.comparison().equals("--websocket")) {
+            } else if (options.comparison().equals("--websocket") && options.against().isEmpty()) {
                 System.out.print(WithWebSocket.latencyUnderLoad());
             }
         } finally {
             Resources.closeAll(all);
         }
+    }
+
+    /// Each build runs twice, because the JIT compiler's results vary between processes.
+    private static List<Supplier<TwoHosts>> twoBuilds(ContainerOptions options) {
+        Supplier<TwoHosts> current = contenders(options.comparison(), options.wiring()).getLast();
+        String script = System.getProperty("warren.checkout") + "/systemtest/old-release";
+        String launcher =
+                Command.run(List.of(script, options.against()), "", Duration.ofMinutes(30))
+                        .orFail()
+                        .out()
+                        .strip();
+        Supplier<TwoHosts> earlier =
+                () ->
+                        ScopedValue.where(WithWarren.LAUNCHER, launcher)
+                                .call(current::get)
+                                .named(options.against());
+        return List.of(earlier, current, earlier, current);
     }
 
     private static List<Supplier<TwoHosts>> contenders(String what, Wiring wiring) {

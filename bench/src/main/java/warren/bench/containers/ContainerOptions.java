@@ -9,9 +9,11 @@ import warren.lab.Wiring;
 /// The command line of [ContainerBenchmark].
 ///
 /// @param comparison an option such as `--docker`; empty for the default
+/// @param against the commit to compare this build with; empty for none
 /// @param rows counted from 1; empty for all
 record ContainerOptions(
         String comparison,
+        String against,
         Wiring wiring,
         List<Integer> rows,
         boolean firewall,
@@ -21,6 +23,7 @@ record ContainerOptions(
             """
             usage: ./dev bench containers [--kernel | --docker | --local | --relay | --websocket | --many | --device | --rules]
                                           [--link KIND] [--firewall] [--rows N,N] [--profile] [--turns N] [--millis N] [--rounds N] [--seconds N]
+                   ./dev bench containers --against COMMIT [--relay | --websocket] [--turns N]
                    ./dev bench containers --memory
 
             By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
@@ -32,6 +35,7 @@ record ContainerOptions(
             --many     VXLAN with 250 containers on each node and 1,000 peers
             --device   a device, compared with a plain WireGuard peer of such a gateway
             --rules    VXLAN to a container with an access rule, alone and among 250
+            --against  the userspace tunnel, relay or WebSocket path, compared with that of an earlier commit
             --memory   instead of measuring speed, show the memory of a node in each role
             --rows     sets up only these rows of the result, such as 1,4; the first is the baseline
             --link     how the hosts are connected, by default and with --kernel, --many or --rules:
@@ -51,6 +55,7 @@ record ContainerOptions(
         int rounds = 3;
         int seconds = 1;
         String comparison = "";
+        String against = "";
         Wiring wiring = Wiring.VETH;
         List<Integer> rows = List.of();
         boolean profile = false;
@@ -72,6 +77,7 @@ record ContainerOptions(
                     }
                     comparison = words[i];
                 }
+                case "--against" -> against = commit(words, ++i);
                 case "--link" -> wiring = wiring(words, ++i);
                 case "--rows" -> rows = rows(words, ++i);
                 case "--firewall" -> firewall = true;
@@ -90,8 +96,18 @@ record ContainerOptions(
         if (comparison.equals("--memory") && words.length > 1) {
             throw new IllegalArgumentException("--memory takes no other options");
         }
+        if (!against.isEmpty() && !List.of("", "--relay", "--websocket").contains(comparison)) {
+            throw new IllegalArgumentException("--against cannot be combined with " + comparison);
+        }
         var effort = new Rounds.Effort(turns, Duration.ofMillis(millis), rounds, seconds);
-        return new ContainerOptions(comparison, wiring, rows, firewall, profile, effort);
+        return new ContainerOptions(comparison, against, wiring, rows, firewall, profile, effort);
+    }
+
+    private static String commit(String[] words, int at) {
+        if (at == words.length || !words[at].matches("[0-9a-f]{7,40}")) {
+            throw new IllegalArgumentException("--against needs a commit's hash");
+        }
+        return words[at];
     }
 
     private static int number(String[] words, int at) {

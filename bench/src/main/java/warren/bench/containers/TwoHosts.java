@@ -31,6 +31,10 @@ record TwoHosts(
     /// Warren's launcher, set by `bench/containers`.
     static final String LAUNCHER = Objects.requireNonNull(System.getProperty("warren.launcher"));
 
+    TwoHosts named(String other) {
+        return new TwoHosts(other, a, b, between, parts);
+    }
+
     static TwoHosts bare(String name) {
         return bare(name, Wiring.VETH);
     }

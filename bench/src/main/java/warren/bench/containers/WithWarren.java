@@ -13,6 +13,9 @@ import warren.lab.Wiring;
 final class WithWarren {
     static final String TRUST = "trust = 10.9.0.0/24";
 
+    /// If bound, new nodes run this launcher instead of the checkout's.
+    static final ScopedValue<String> LAUNCHER = ScopedValue.newInstance();
+
     private WithWarren() {}
 
     static TwoHosts vxlan(Wiring wiring) {
@@ -123,7 +126,7 @@ final class WithWarren {
     }
 
     static WarrenNode node(Machine machine, String configuration) {
-        WarrenNode node = new WarrenNode(machine, TwoHosts.LAUNCHER);
+        WarrenNode node = new WarrenNode(machine, LAUNCHER.orElse(TwoHosts.LAUNCHER));
         machine.write("/etc/warren/agent.conf", configuration + "\n");
         return node;
     }
