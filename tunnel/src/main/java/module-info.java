@@ -16,6 +16,8 @@ module warren.tunnel {
     exports warren.tunnel.uapi;
     exports warren.tunnel.cipher to
             warren.agent;
+    exports warren.tunnel.confine to
+            warren.agent;
     exports warren.tunnel.files to
             warren.agent,
             warren.websocket;

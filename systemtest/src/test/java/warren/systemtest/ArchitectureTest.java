@@ -39,7 +39,8 @@ final class ArchitectureTest {
     private static final String PACKAGES =
             """
             tunnel may use device uapi cipher relay files
-            tunnel.device may use packet uapi
+            tunnel.device may use packet uapi files
+            tunnel.confine may use files
             tunnel.relay may use uapi files
             tunnel.files may use
             tunnel.packet may use

@@ -62,7 +62,14 @@ final class MaintainerScriptsTest {
         host.sh(TARBALL + HOST);
         host.prependToPath("/run/mocks");
         mock("systemctl", SYSTEMCTL);
-        for (String program : List.of("networkctl", "nmcli", "sysctl", "udevadm", "restorecon")) {
+        for (String program :
+                List.of(
+                        "networkctl",
+                        "nmcli",
+                        "sysctl",
+                        "udevadm",
+                        "restorecon",
+                        "systemd-sysusers")) {
             mock(program, "");
         }
         mock("dpkg-query", "false");

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import warren.tunnel.confine.Confinement;
 import warren.tunnel.files.ServiceFiles;
 
 /// The life cycle of a process that the agent starts, and that holds a lock while it runs. Started
@@ -16,7 +17,8 @@ import warren.tunnel.files.ServiceFiles;
 public final class ServiceProcess {
     /// Runs until it is told to stop.
     public interface Service {
-        /// @param ready to be called once it serves
+        /// @param ready to be called when its sockets and files are open, and before it reads from
+        ///     the network. If the agent started the process, this call gives up root
         void run(Runnable ready) throws IOException;
     }
 
@@ -32,6 +34,7 @@ public final class ServiceProcess {
                 DetachedProcess.leaveSession();
             }
             TunnelLog.configure(System.getenv("LOG_LEVEL"), err);
+            Confinement confinement = Confinement.prepare(System.getenv());
             Standby standby = Standby.of(System.getenv());
             if (standby != null) {
                 boolean _ = isFree.getAsBoolean(); // preloads classes before the handover
@@ -39,6 +42,9 @@ public final class ServiceProcess {
             }
             service.run(
                     () -> {
+                        if (confinement != null) {
+                            confinement.enter();
+                        }
                         if (reporting) {
                             out.println(DetachedProcess.READY);
                             out.close();

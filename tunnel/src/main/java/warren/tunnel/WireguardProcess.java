@@ -9,17 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
 import warren.linux.tun.Tun;
 import warren.tunnel.cipher.AeadChoice;
 import warren.tunnel.cipher.NativeCurves;
+import warren.tunnel.confine.Confinement;
 import warren.tunnel.device.Offloads;
 import warren.tunnel.device.Queues;
 import warren.tunnel.device.Shutdown;
 import warren.tunnel.device.TunnelOptions;
 import warren.tunnel.device.UserspaceDevice;
+import warren.tunnel.files.TimestampFiles;
 import warren.tunnel.uapi.UapiClient;
 
 /// The command `warren wireguard`, a drop-in for `wireguard-go`: creates a WireGuard interface and
@@ -28,7 +31,8 @@ import warren.tunnel.uapi.UapiClient;
 ///     warren wireguard [-f | --foreground] IFACE
 ///     warren wireguard --version
 ///
-/// Without `-f` it starts a background process and returns once the interface is up.
+/// Without `-f` it starts a background process and returns once the interface is up. Only a
+/// tunnel that the agent starts gives up root, because `wg-quick` changes the port and the mark.
 ///
 /// - `LOG_LEVEL`: `verbose` or `debug`, `error`, `silent`; otherwise changes of state are logged.
 ///   The background process logs only if this is set, like `wireguard-go`.
@@ -114,9 +118,10 @@ public final class WireguardProcess {
                             Queues.wanted(queues, processors),
                             Queues.areShared(queues, processors),
                             UapiClient.SOCKET_DIRECTORY,
-                            TunnelOptions.STATE_DIRECTORY);
+                            TimestampFiles.DIRECTORY);
+            Confinement confinement = Confinement.prepare(environment);
             standBy(options);
-            return serve(options, reporting);
+            return serve(options, reporting, confinement == null ? null : confinement::enter);
         } catch (AccessDeniedException e) {
             (reporting ? out : err)
                     .println("no permission for " + e.getFile() + "; run it as root");
@@ -139,8 +144,9 @@ public final class WireguardProcess {
         }
     }
 
-    private int serve(TunnelOptions options, boolean reporting) throws IOException {
-        UserspaceDevice device = UserspaceDevice.start(options, () -> open(options));
+    private int serve(TunnelOptions options, boolean reporting, @Nullable Runnable dropRoot)
+            throws IOException {
+        UserspaceDevice device = UserspaceDevice.start(options, () -> open(options), dropRoot);
         Thread onSignal = new Thread(() -> endBySignal(device), "signal");
         Runtime.getRuntime().addShutdownHook(onSignal);
         if (reporting) {

@@ -54,7 +54,7 @@ final class Listener implements Closeable {
         this.clients = clients;
     }
 
-    static Listener start(Settings settings, Clients clients) throws IOException {
+    static Listener bind(Settings settings, Clients clients) throws IOException {
         Current first = Current.of(settings);
         Endpoint address = first.server.address();
         var socket = new ThrottledSocket.Server();
@@ -68,9 +68,12 @@ final class Listener implements Closeable {
             throw new IOException(
                     "cannot listen on TCP " + address.port() + ": " + e.getMessage(), e);
         }
-        Listener listener = new Listener(socket, first, clients);
-        Thread.ofVirtual().name("websocket-accept").start(listener::accept);
-        return listener;
+        return new Listener(socket, first, clients);
+    }
+
+    /// Starts to accept connections.
+    void start() {
+        Thread.ofVirtual().name("websocket-accept").start(this::accept);
     }
 
     /// Applies to new connections, so a renewed certificate interrupts nothing.

@@ -20,8 +20,8 @@ import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 import warren.tunnel.files.ServiceFiles;
 
-/// The configuration that the agent passes to the WebSocket process, in a file that only root
-/// can read. Replacing the file changes the settings, and removing it stops the process.
+/// The configuration that the agent passes to the WebSocket process, in a file that only those
+/// two can read. Replacing the file changes the settings, and removing it stops the process.
 /// `toString` omits the secrets.
 ///
 /// @param server null unless this node is an entry point
@@ -58,9 +58,14 @@ public record Settings(
     ///     stop
     public static Settings load(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
+        return parse(Files.readString(file), file);
+    }
+
+    /// @param file the source of the text, for error messages
+    static Settings parse(String text, Path file) throws IOException {
         Properties all = new Properties();
         try {
-            all.load(new StringReader(Files.readString(file)));
+            all.load(new StringReader(text));
             return new Settings(
                     Integer.parseInt(required(all, "tunnel-port")),
                     Integer.parseInt(required(all, "relay-port")),

@@ -21,12 +21,18 @@ final class Transport implements Closeable {
         this.settings = settings;
     }
 
-    static Transport start(Settings settings, LoopbackPort port) throws IOException {
+    /// @param onBound runs when the ports are bound, before any connection is accepted or opened
+    static Transport start(Settings settings, LoopbackPort port, Runnable onBound)
+            throws IOException {
         port.update(settings);
         Listener listener =
                 settings.server() == null
                         ? null
-                        : Listener.start(settings, new Clients(port, Clients.MAX));
+                        : Listener.bind(settings, new Clients(port, Clients.MAX));
+        onBound.run();
+        if (listener != null) {
+            listener.start();
+        }
         Transport transport = new Transport(port, listener, settings);
         transport.updateClients();
         return transport;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import warren.linux.udp.UdpPort;
 import warren.tunnel.ServiceProcess;
-import warren.tunnel.uapi.DirectoryWatch;
+import warren.tunnel.files.SettingsWatch;
 
 /// The [ServiceProcess] behind `warren websocket`: follows its [Settings] until they are removed,
 /// or a signal arrives.
@@ -39,7 +39,7 @@ public final class WebSocketProcess {
 
     /// The sockets stay open until the process exits, because its other threads still use them.
     private static void serve(Path directory, Runnable ready) throws IOException {
-        DirectoryWatch watch = DirectoryWatch.of(directory);
+        SettingsWatch watch = SettingsWatch.open(directory, Settings.FILE);
         try (FileChannel lock =
                 FileChannel.open(
                         directory.resolve(LOCK),
@@ -49,24 +49,25 @@ public final class WebSocketProcess {
                 throw new IOException("another process uses " + directory);
             }
             LoopbackPort port = LoopbackPort.open(Loopback.PORT);
-            try (Transport transport = Transport.start(Settings.load(directory), port)) {
+            try (Transport transport = Transport.start(settings(watch), port, ready)) {
                 Thread.ofPlatform()
                         .name("websocket-settings")
                         .daemon()
-                        .start(() -> follow(directory, watch, transport, port));
-                ready.run();
+                        .start(() -> follow(watch, transport, port));
                 port.run();
             }
         }
     }
 
-    private static void follow(
-            Path directory, DirectoryWatch watch, Transport transport, LoopbackPort port) {
+    private static void follow(SettingsWatch watch, Transport transport, LoopbackPort port) {
         try (watch) {
-            do {
-                watch.await();
-            } while (transport.apply(Settings.load(directory)));
-            LOG.log(Level.INFO, "stopping: a port has changed");
+            while (watch.awaitChange()) {
+                if (!transport.apply(settings(watch))) {
+                    LOG.log(Level.INFO, "stopping: a port has changed");
+                    return;
+                }
+            }
+            LOG.log(Level.INFO, "stopping: a replacement takes over");
         } catch (NoSuchFileException _) {
             LOG.log(Level.INFO, "stopping: the settings were removed");
         } catch (IOException | InterruptedException e) {
@@ -74,5 +75,9 @@ public final class WebSocketProcess {
         } finally {
             port.stop();
         }
+    }
+
+    private static Settings settings(SettingsWatch watch) throws IOException {
+        return Settings.parse(watch.text(), watch.file());
     }
 }

@@ -74,7 +74,8 @@ final class ListenerTest {
                     WebSocketUrl.of("127.0.0.1", free.getLocalPort())
                             .withFingerprint(ServerCertificate.parse(PEM).fingerprint());
         }
-        listener = Listener.start(settings(false), new Clients(port, 2));
+        listener = Listener.bind(settings(false), new Clients(port, 2));
+        listener.start();
     }
 
     private static boolean dispatch(LoopbackPort port) throws IOException {

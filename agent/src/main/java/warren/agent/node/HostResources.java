@@ -68,13 +68,14 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         clearKernel();
     }
 
-    void deleteLinks(Predicate<Link> which) throws IOException {
+    /// @return the deleted links
+    List<Link> deleteLinks(Predicate<Link> which) throws IOException {
         try (Kernel kernel = host.openKernel()) {
-            for (Link link : kernel.snapshot().links()) {
-                if (which.test(link)) {
-                    kernel.apply(new Change.DeleteLink(link.index()));
-                }
+            List<Link> links = kernel.snapshot().links().stream().filter(which).toList();
+            for (Link link : links) {
+                kernel.apply(new Change.DeleteLink(link.index()));
             }
+            return links;
         }
     }
 

@@ -4,6 +4,7 @@ package warren.agent.node;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import warren.agent.cni.CniEngine;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.Container;
@@ -12,9 +13,11 @@ import warren.agent.firewall.ContainerDnsRules;
 import warren.agent.host.Host;
 import warren.agent.kernel.Snapshot;
 import warren.agent.store.NodeFiles;
+import warren.agent.tunnel.UnixSockets;
 import warren.agent.websocket.WebSocketService;
 import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.route.Link;
 
 /// Removes what a stopped agent leaves running, without changing the node's state.
 public final class Teardown {
@@ -29,8 +32,12 @@ public final class Teardown {
             HostResources resources = new HostResources(host, config, files);
             // Links first, so that nothing is forwarded without the firewall rules. A userspace
             // tunnel exits when its link is deleted.
-            resources.deleteLinks(Snapshot::isOurs);
+            List<Link> deleted = resources.deleteLinks(Snapshot::isOurs);
             resources.clearKernel();
+            for (Link link : deleted) { // its process may not have exited yet
+                Files.deleteIfExists(config.tunnelDirectory().resolve(link.name() + ".sock"));
+            }
+            UnixSockets.deleteStale(config.tunnelDirectory());
         }
     }
 

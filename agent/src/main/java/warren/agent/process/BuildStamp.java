@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
+import warren.tunnel.confine.Role;
 
 /// Records which build a running tunnel or relay has, and so decides when to replace it. A process
 /// without a stamp comes from a release that wrote none. Confined to one thread, except for
@@ -25,7 +26,7 @@ public final class BuildStamp {
         String identify() throws IOException;
     }
 
-    private final String role;
+    private final Role role;
     private final Path file;
     private final ProcessStarter starter;
     private final Instance instance;
@@ -35,12 +36,12 @@ public final class BuildStamp {
     private volatile @Nullable Finding problem;
 
     /// @param starter if it knows no build, no process is outdated
-    public BuildStamp(String role, Path file, ProcessStarter starter, Instance instance) {
+    public BuildStamp(Role role, Path file, ProcessStarter starter, Instance instance) {
         this(role, file, starter, instance, System::nanoTime);
     }
 
     BuildStamp(
-            String role,
+            Role role,
             Path file,
             ProcessStarter starter,
             Instance instance,
@@ -53,7 +54,7 @@ public final class BuildStamp {
         this.current = starter.build().isEmpty();
     }
 
-    String role() {
+    Role role() {
         return role;
     }
 

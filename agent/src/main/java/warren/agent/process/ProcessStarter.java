@@ -1,28 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.process;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
 import warren.control.Finding;
 import warren.tunnel.DetachedProcess;
+import warren.tunnel.confine.Confinement;
+import warren.tunnel.confine.Role;
+import warren.tunnel.files.ServiceFiles;
 
 /// Starts a process that outlives the agent: in its own unit if the agent runs in the packaged
-/// systemd service, and otherwise as a detached child. Immutable.
+/// systemd service, and otherwise as a detached child. The process starts as root and then
+/// gives up its privileges; see [Confinement]. Immutable.
 ///
 /// @param launcher the command that runs Warren
 /// @param environment the agent's environment
 public record ProcessStarter(List<String> launcher, Map<String, String> environment) {
-    /// The roles of a WireGuard process: for other nodes, and for devices.
-    public static final String TUNNEL = "tunnel";
+    /// The variables that a unit inherits from the agent. A script that starts the agent may have
+    /// put a credential into a variable such as `WARREN_TOKEN`.
+    private static final Pattern FOR_UNIT =
+            Pattern.compile("WARREN(?!.*(TOKEN|SECRET|INVIT|JOIN))\\w+|JAVA_HOME");
 
-    public static final String GATEWAY = "gateway";
+    /// The further variables that a child inherits, because the launcher, the JVM or a library
+    /// reads them.
+    private static final Pattern FOR_CHILD =
+            Pattern.compile(
+                    "PATH|HOME|XDG_CACHE_HOME|TZ|LANG|(LC|LD|OPENSSL|MALLOC)_\\w+|\\w*JAVA_\\w*OPTIONS");
 
     private static final String LOG_LEVEL = "LOG_LEVEL";
     private static final Path UNIT_FILES = Path.of("/run/warren/units");
@@ -53,19 +65,24 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
 
     /// @param log receives a child's error output; a unit logs to the journal
     public DetachedProcess startTunnel(
-            String role, String name, Map<String, String> variables, Path log) throws IOException {
-        return start(role, List.of("wireguard", "-f", name), variables, log);
+            Role role, String name, Map<String, String> variables, Path log) throws IOException {
+        return start(
+                role,
+                log.resolveSibling(role.toString()),
+                List.of("wireguard", "-f", name),
+                variables,
+                log);
     }
 
-    DetachedProcess startService(String command, Path directory, Map<String, String> variables)
+    DetachedProcess startService(Role role, Path directory, Map<String, String> variables)
             throws IOException {
-        List<String> arguments = List.of(command, "--directory", directory.toString());
-        return start(command, arguments, variables, directory.resolve("log"));
+        List<String> arguments = List.of(role.toString(), "--directory", directory.toString());
+        return start(role, directory, arguments, variables, directory.resolve("log"));
     }
 
     /// Whether this build's unit has started and is still running, even if this agent did not start
     /// it.
-    boolean isUnitServing(String role) throws IOException {
+    boolean isUnitServing(Role role) throws IOException {
         return usesUnits()
                 && UnitProcess.hasReportedAndRuns(Systemctl::run, UNIT_FILES, unit(role));
     }
@@ -74,24 +91,31 @@ public record ProcessStarter(List<String> launcher, Map<String, String> environm
         return "1".equals(environment.get("WARREN_SYSTEMD"));
     }
 
-    private String unit(String role) {
-        return (role.equals(GATEWAY) ? "warren-tunnel@gateway-" : "warren-" + role + "@") + build();
+    private String unit(Role role) {
+        return (role == Role.GATEWAY ? "warren-tunnel@gateway-" : "warren-" + role + "@") + build();
     }
 
     private DetachedProcess start(
-            String role, List<String> arguments, Map<String, String> extra, Path log)
+            Role role, Path directory, List<String> arguments, Map<String, String> extra, Path log)
             throws IOException {
+        ServiceFiles.createDirectory(directory);
         Map<String, String> variables = new TreeMap<>(environment);
-        variables.keySet().removeIf(name -> !name.matches("WARREN\\w+|JAVA_HOME"));
+        variables.keySet().removeIf(FOR_UNIT.asMatchPredicate().negate());
+        variables.putAll(Confinement.variables(role, directory));
         // At the process's own default level, its log would grow without limit.
         variables.put(LOG_LEVEL, environment.getOrDefault(LOG_LEVEL, "error"));
+        variables.put(DetachedProcess.REPORT_VARIABLE, "1");
         variables.putAll(extra);
         if (!usesUnits()) {
             List<String> command = Stream.concat(launcher.stream(), arguments.stream()).toList();
-            return DetachedProcess.start(
-                    command, role, variables, ProcessBuilder.Redirect.to(log.toFile()));
+            ProcessBuilder child =
+                    new ProcessBuilder(command)
+                            .redirectInput(new File("/dev/null"))
+                            .redirectError(log.toFile());
+            child.environment().keySet().removeIf(FOR_CHILD.asMatchPredicate().negate());
+            child.environment().putAll(variables);
+            return DetachedProcess.of(role.toString(), child.start());
         }
-        variables.put(DetachedProcess.REPORT_VARIABLE, "1");
         variables.put("ARGUMENT", arguments.getLast());
         String unit = unit(role);
         return DetachedProcess.of(

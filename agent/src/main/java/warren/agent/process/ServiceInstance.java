@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
 import warren.linux.Processes;
 import warren.tunnel.ServiceProcess;
+import warren.tunnel.confine.Role;
 import warren.websocket.Settings;
 import warren.websocket.WebSocketProcess;
 
@@ -29,30 +30,29 @@ public final class ServiceInstance {
     /// example because its port has changed.
     private Optional<ProcessHandle> holder = Optional.empty();
 
-    /// @param command the process's subcommand
-    /// @param lock the file that it has locked
+    /// @param lock the file that the process has locked
     /// @param settings the file that exists while it is wanted
     private ServiceInstance(
-            ProcessStarter starter, String command, Path directory, String lock, String settings) {
+            ProcessStarter starter, Role role, Path directory, String lock, String settings) {
         this.lock = directory.resolve(lock);
         this.settings = directory.resolve(settings);
-        this.freezes = new FreezeWatch(command, System::nanoTime);
+        this.freezes = new FreezeWatch(role.toString(), System::nanoTime);
         BuildStamp.Instance pid = () -> Long.toString(running().pid());
         this.replacer =
                 new ProcessReplacer(
-                        new BuildStamp(command, directory.resolve("build"), starter, pid),
+                        new BuildStamp(role, directory.resolve("build"), starter, pid),
                         directory,
-                        variables -> starter.startService(command, directory, variables),
-                        _ -> LOG.log(Level.WARNING, "the {0} crashed; restarting it", command));
+                        variables -> starter.startService(role, directory, variables),
+                        _ -> LOG.log(Level.WARNING, "the {0} crashed; restarting it", role));
     }
 
     public static ServiceInstance relay(ProcessStarter starter, Path directory) {
-        return new ServiceInstance(starter, "relay", directory, "indices", "members");
+        return new ServiceInstance(starter, Role.RELAY, directory, "indices", "members");
     }
 
     public static ServiceInstance webSocket(ProcessStarter starter, Path directory) {
         return new ServiceInstance(
-                starter, "websocket", directory, WebSocketProcess.LOCK, Settings.FILE);
+                starter, Role.WEBSOCKET, directory, WebSocketProcess.LOCK, Settings.FILE);
     }
 
     /// Takes the next step in starting or replacing the process, without waiting for it.

@@ -4,9 +4,6 @@ package warren.agent.tunnel;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,17 +19,24 @@ import warren.agent.process.FreezeWatch;
 import warren.agent.process.ProcessReplacer;
 import warren.agent.process.ProcessStarter;
 import warren.control.Finding;
+import warren.linux.errno.Errno;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
+import warren.net.PrivateKey;
+import warren.net.PublicKey;
 import warren.tunnel.DetachedProcess;
+import warren.tunnel.confine.Role;
+import warren.tunnel.files.TimestampFiles;
 import warren.tunnel.uapi.ParsedPeers;
 import warren.tunnel.uapi.TunnelCounters;
 import warren.tunnel.uapi.UapiClient;
+import warren.tunnel.uapi.UapiException;
+import warren.wireguard.X25519;
 
 /// The device of `warren wireguard IFACE`: a separate process that is controlled through its UAPI
 /// socket, and started if nothing listens there. A process that is frozen or has another
-/// build is replaced.
+/// build is replaced, and so is one that must change its port after it has given up root.
 public final class UserspaceTunnel implements Tunnel {
     private static final Logger LOG = System.getLogger(UserspaceTunnel.class.getName());
 
@@ -48,6 +52,9 @@ public final class UserspaceTunnel implements Tunnel {
     private final FreezeWatch freezes;
     private final ParsedPeers parsedPeers = new ParsedPeers();
     private volatile String interfaceName;
+
+    /// The port for which the next [#ensure] starts a new process; 0 if there is none.
+    private volatile int pendingPort;
 
     /// @param launcher the command that runs Warren, to which a subcommand is appended
     /// @param socketDirectory where the device has its UAPI socket
@@ -68,11 +75,11 @@ public final class UserspaceTunnel implements Tunnel {
             Path socketDirectory,
             Path errors,
             Duration timeout) {
-        this(ProcessStarter.TUNNEL, interfaceName, processes, socketDirectory, errors, timeout);
+        this(Role.TUNNEL, interfaceName, processes, socketDirectory, errors, timeout);
     }
 
     private UserspaceTunnel(
-            String role,
+            Role role,
             String interfaceName,
             ProcessStarter processes,
             Path socketDirectory,
@@ -86,7 +93,7 @@ public final class UserspaceTunnel implements Tunnel {
         Path stampFile = errors.resolveSibling(role + ".build");
         BuildStamp stamp = new BuildStamp(role, stampFile, processes, this::socketIdentity);
         this.timeout = timeout;
-        this.freezes = new FreezeWatch(role, System::nanoTime);
+        this.freezes = new FreezeWatch(role.toString(), System::nanoTime);
         this.replacer =
                 new ProcessReplacer(
                         stamp,
@@ -116,7 +123,7 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public Tunnel forDevices() {
-        String role = ProcessStarter.GATEWAY;
+        Role role = Role.GATEWAY;
         Path log = errors.resolveSibling(role + ".log");
         return new UserspaceTunnel(
                 role, NodeNetwork.DEVICE_LINK, processes, socketDirectory, log, timeout);
@@ -134,7 +141,7 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public boolean isReplacing() {
-        return replacer.isReplacing();
+        return pendingPort != 0 || replacer.isReplacing();
     }
 
     @Override
@@ -145,8 +152,12 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public Found ensure() throws IOException {
-        if (isStarting() || !answers()) {
+        int port = pendingPort;
+        pendingPort = 0;
+        if (isStarting() || !UnixSockets.isListening(socket())) {
             start();
+        } else if (port != 0) {
+            restartOn(port);
         } else if (replacer.prepareReplacement()) {
             handOver();
         } else {
@@ -175,18 +186,22 @@ public final class UserspaceTunnel implements Tunnel {
         }
     }
 
+    /// The two processes cannot overlap as in an upgrade, because they have the same systemd unit.
+    private void restartOn(int port) throws IOException {
+        DeviceState state = state();
+        try {
+            remove();
+            start();
+            DeviceTransfer.restore(
+                    new DeviceState(state.privateKey(), port, state.fwmark(), state.peers()), this);
+        } finally {
+            state.destroy();
+        }
+    }
+
     /// Each process creates a new socket.
     private String socketIdentity() throws IOException {
         return Files.getAttribute(socket(), "unix:ino") + " " + Files.getLastModifiedTime(socket());
-    }
-
-    private boolean answers() {
-        try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            return channel.connect(UnixDomainSocketAddress.of(socket()));
-        } catch (IOException _) {
-            // No socket, or a stale one from a process that has exited.
-            return false;
-        }
     }
 
     @Override
@@ -222,13 +237,32 @@ public final class UserspaceTunnel implements Tunnel {
 
     @Override
     public void apply(DeviceConfig change) throws IOException {
-        new UapiClient(socket()).set(change);
+        try {
+            new UapiClient(socket()).set(change);
+        } catch (UapiException e) {
+            Integer port = change.listenPort();
+            if (e.errno() != Errno.EPERM || port == null) {
+                throw e;
+            }
+            DeviceState state = state();
+            state.destroy();
+            if (state.listenPort() == 0 || state.listenPort() == port) {
+                throw e;
+            }
+            new UapiClient(socket()).set(change.withListenPort(state.listenPort()));
+            pendingPort = port;
+        }
     }
 
     @Override
     public boolean rotate(KeyChange change) {
         try {
+            PrivateKey next = change.privateKey();
+            PublicKey previous = next == null ? null : publicKey();
             new UapiClient(socket()).rotate(change);
+            if (next != null && previous != null) {
+                renameTimestamps(previous, new X25519().publicKey(next));
+            }
             return true;
         } catch (IOException e) { // a process of an earlier release closes the connection
             LOG.log(
@@ -239,9 +273,30 @@ public final class UserspaceTunnel implements Tunnel {
         }
     }
 
+    private @Nullable PublicKey publicKey() throws IOException {
+        DeviceState state = state();
+        try {
+            return state.privateKey() == null ? null : new X25519().publicKey(state.privateKey());
+        } finally {
+            state.destroy();
+        }
+    }
+
+    private static void renameTimestamps(PublicKey from, PublicKey to) {
+        try {
+            TimestampFiles.rename(TimestampFiles.DIRECTORY, from, to);
+        } catch (IOException e) { // matters only if the clock is set back across a restart
+            LOG.log(
+                    Level.WARNING,
+                    "cannot rename the handshake timestamps reason={0}",
+                    e.toString());
+        }
+    }
+
     /// The process exits when its socket is removed, which deletes its interface.
     @Override
     public void remove() throws IOException {
+        pendingPort = 0;
         replacer.cancel();
         Files.deleteIfExists(socket());
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import warren.tunnel.confine.Role;
 
 final class BuildStampTest {
     @TempDir Path directory;
@@ -37,6 +38,6 @@ final class BuildStampTest {
     private BuildStamp stamp() {
         ProcessStarter starter = new ProcessStarter(List.of("false"), Map.of("WARREN_BUILD", "b"));
         return new BuildStamp(
-                "tunnel", directory.resolve("build"), starter, () -> "process", () -> nowNanos);
+                Role.TUNNEL, directory.resolve("build"), starter, () -> "process", () -> nowNanos);
     }
 }

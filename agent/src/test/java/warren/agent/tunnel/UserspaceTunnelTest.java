@@ -158,7 +158,7 @@ class UserspaceTunnelTest extends TunnelContract {
     private static List<String> isolated(String... program) {
         String setup =
                 """
-                mount -t tmpfs test /run && mkdir /run/wireguard &&
+                mount -t tmpfs test /var/lib && mount -t tmpfs test /run && mkdir /run/wireguard &&
                 mount --bind "$0" /run/wireguard && exec "$@"
                 """;
         List<String> command =

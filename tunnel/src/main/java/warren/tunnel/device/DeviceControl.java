@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
@@ -32,6 +33,9 @@ import warren.wireguard.Peer;
 /// | not yet up, with port, key and peers | bound, not read | down |
 /// | up        | open    | up     |
 /// | up, port refused | closed | down, tried again every second |
+///
+/// A device that gives up root stays down until a request sets its port. It binds that port at
+/// once, and keeps the sockets open while the interface is down.
 final class DeviceControl implements UapiTarget {
     /// How late a timer may run, per peer: 20 ms with a thousand peers.
     private static final long TIMER_SLACK_PER_PEER_NANOS = 20_000;
@@ -75,6 +79,11 @@ final class DeviceControl implements UapiTarget {
     @GuardedBy("lock")
     private @Nullable ErrnoException portError;
 
+    /// Gives up root. Null if the process keeps root, or has already given it up.
+    @GuardedBy("lock")
+    private @Nullable Runnable dropRoot;
+
+    /// @param dropRoot runs once the port is bound, before anything is received; may be null
     DeviceControl(
             Device device,
             StoredTimestamps timestamps,
@@ -82,7 +91,9 @@ final class DeviceControl implements UapiTarget {
             ListenPort listenPort,
             TunnelRoutes inner,
             Sender sender,
-            LongSupplier nanoClock) {
+            LongSupplier nanoClock,
+            @Nullable Runnable dropRoot) {
+        this.dropRoot = dropRoot;
         this.device = device;
         this.timestamps = timestamps;
         this.link = link;
@@ -124,6 +135,7 @@ final class DeviceControl implements UapiTarget {
                     apply(line, cursor);
                 }
                 cursor.settle();
+                dropRootIfBound();
                 return 0;
             } catch (ErrnoException e) {
                 LOG.log(System.Logger.Level.WARNING, "UAPI change refused: {0}", e.getMessage());
@@ -158,7 +170,7 @@ final class DeviceControl implements UapiTarget {
     void followInterface() {
         synchronized (lock) {
             boolean wanted = link.refresh();
-            if (wanted && !device.isUp()) {
+            if (wanted && !device.isUp() && dropRoot == null) {
                 up();
             } else if (!wanted) {
                 portError = null;
@@ -210,6 +222,19 @@ final class DeviceControl implements UapiTarget {
     void shutDown() {
         synchronized (lock) {
             down();
+            listenPort.close();
+        }
+    }
+
+    /// Runs at the end of a request, which may also have set the key and the firewall mark.
+    @GuardedBy("lock")
+    private void dropRootIfBound() throws ErrnoException {
+        if (dropRoot != null && port != 0) {
+            listenPort.pin(port, mark);
+            timestamps.keepFileOpen();
+            dropRoot.run();
+            dropRoot = null;
+            followInterface();
         }
     }
 
@@ -281,7 +306,10 @@ final class DeviceControl implements UapiTarget {
             }
             return;
         }
-        if (device.isUp()) {
+        if (dropRoot != null || listenPort.isPinned()) {
+            listenPort.bind(wanted, mark);
+            port = wanted;
+        } else if (device.isUp()) {
             listenPort.open(wanted, mark);
             port = listenPort.number();
             device.peers().forEach(Peer::forgetSource);
@@ -306,7 +334,11 @@ final class DeviceControl implements UapiTarget {
 
     @GuardedBy("lock")
     private void mark(int wanted) throws ErrnoException {
-        listenPort.mark(wanted);
+        if (!listenPort.isPinned()) {
+            listenPort.mark(wanted);
+        } else if (wanted != mark) {
+            throw new ErrnoException("change the firewall mark without root", Errno.EPERM);
+        }
         mark = wanted;
         inner.mark(wanted);
         followRoutes();
@@ -346,7 +378,9 @@ final class DeviceControl implements UapiTarget {
             LOG.log(System.Logger.Level.INFO, "Interface is down");
         }
         device.down();
-        listenPort.close();
+        if (!listenPort.isPinned()) {
+            listenPort.close();
+        }
     }
 
     @GuardedBy("lock")

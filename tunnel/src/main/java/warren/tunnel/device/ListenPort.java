@@ -2,11 +2,15 @@
 package warren.tunnel.device;
 
 import java.util.List;
+import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
 import warren.linux.udp.UdpPort;
 
 /// The device's UDP port: one socket for each lane, all with the same port number. Changed by one
 /// thread at a time.
+///
+/// Large socket buffers, firewall marks and ports below 1024 need privileges. A process that gives
+/// up root therefore calls [#pin] first, and keeps those sockets until it exits.
 final class ListenPort {
     /// The socket buffer size, for bursts; the kernel may grant less.
     private static final int SOCKET_BUFFER_BYTES = 4 << 20;
@@ -18,6 +22,9 @@ final class ListenPort {
 
     /// The firewall mark of the sockets in [#bound].
     private int boundMark;
+
+    /// The port number after [#pin]; 0 before.
+    private int pinned;
 
     /// @param sockets one for each lane
     ListenPort(List<LaneSocket> sockets) {
@@ -40,6 +47,10 @@ final class ListenPort {
     ///
     /// @throws ErrnoException as [#open]
     void bind(int number, int mark) throws ErrnoException {
+        if (isPinned()) {
+            requirePinned(number);
+            return;
+        }
         if (bound.isEmpty() || bound.getFirst().port() != number) {
             release();
             bound = UdpPort.openGroup(number, sockets.size());
@@ -57,6 +68,33 @@ final class ListenPort {
             release();
             throw e;
         }
+    }
+
+    /// Binds the port for good.
+    ///
+    /// @throws ErrnoException as [#open]
+    void pin(int number, int mark) throws ErrnoException {
+        bind(number, mark);
+        pinned = number;
+    }
+
+    boolean isPinned() {
+        return pinned != 0;
+    }
+
+    /// @throws ErrnoException `EPERM` for another port that a new process could try to bind
+    private void requirePinned(int number) throws ErrnoException {
+        if (number == pinned) {
+            return;
+        }
+        try {
+            UdpPort.open(number).close();
+        } catch (ErrnoException e) {
+            if (e.errno() == Errno.EADDRINUSE) {
+                throw e;
+            }
+        }
+        throw new ErrnoException("change the port without root", Errno.EPERM);
     }
 
     /// Gives the loops the port that was bound, for sending only.

@@ -3,6 +3,7 @@ package warren.tunnel.device;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -12,15 +13,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.net.PublicKey;
+import warren.tunnel.files.ServiceFiles;
+import warren.tunnel.files.TimestampFiles;
 import warren.wireguard.IncreasingTimestamps;
 import warren.wireguard.Tai64n;
 import warren.wireguard.TimestampSource;
@@ -45,6 +44,10 @@ final class StoredTimestamps implements TimestampSource {
     @GuardedBy("lock")
     private boolean warned;
 
+    /// Set by [#keepFileOpen], and open until the process exits.
+    @GuardedBy("lock")
+    private @Nullable FileChannel openFile;
+
     /// @param directory of the files; created if it is missing
     StoredTimestamps(InstantSource clock, Path directory) {
         this.clock = clock;
@@ -67,6 +70,9 @@ final class StoredTimestamps implements TimestampSource {
                 return; // loading again would skip the rest of the reserved minute
             }
             owner = key;
+            if (openFile != null) {
+                return; // the key's own file is out of reach, so the timestamps just keep rising
+            }
             if (key == null) {
                 current = inMemory();
                 return;
@@ -81,18 +87,59 @@ final class StoredTimestamps implements TimestampSource {
         synchronized (lock) {
             PublicKey retired = owner;
             use(key);
-            if (retired != null && !Objects.equals(retired, key)) {
-                try {
-                    Files.deleteIfExists(file(retired));
-                } catch (IOException e) {
-                    warn(String.valueOf(e.getMessage()));
-                }
+            if (retired == null || retired.equals(key)) {
+                return;
+            }
+            if (openFile != null) {
+                current = storedIn(openFile, Tai64n.ZERO);
+                return;
+            }
+            try {
+                Files.deleteIfExists(file(retired));
+            } catch (IOException e) {
+                warn(String.valueOf(e.getMessage()));
             }
         }
     }
 
+    /// Opens the current key's file, for a process that is about to lose access to the directory.
+    /// From now on, the bounds of all keys go to that file; see [TimestampFiles#rename].
+    void keepFileOpen() {
+        synchronized (lock) {
+            if (owner == null) {
+                return;
+            }
+            Path file = file(owner);
+            Tai64n bound = read(file);
+            try {
+                // This creates a missing file, and replaces a damaged one.
+                if (bound.isAfter(Tai64n.ZERO) || write(file, bound)) {
+                    openFile = FileChannel.open(file, StandardOpenOption.WRITE);
+                    current = storedIn(openFile, bound);
+                }
+            } catch (IOException e) {
+                warn(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private TimestampSource storedIn(FileChannel channel, Tai64n start) {
+        return new IncreasingTimestamps(
+                clock,
+                start,
+                bound -> {
+                    try {
+                        store(channel, bound);
+                        return true;
+                    } catch (IOException e) {
+                        warn(String.valueOf(e.getMessage()));
+                        return false;
+                    }
+                });
+    }
+
     private Path file(PublicKey key) {
-        return directory.resolve("handshake-" + hash(key));
+        return TimestampFiles.of(directory, key);
     }
 
     private TimestampSource inMemory() {
@@ -100,8 +147,10 @@ final class StoredTimestamps implements TimestampSource {
     }
 
     private Tai64n read(Path file) {
-        try {
-            String text = Files.readString(file, StandardCharsets.US_ASCII).strip();
+        // A compromised predecessor may have written any amount.
+        try (InputStream in = Files.newInputStream(file)) {
+            String text =
+                    new String(in.readNBytes(4 * Tai64n.LENGTH), StandardCharsets.US_ASCII).strip();
             if (text.length() == 2 * Tai64n.LENGTH) {
                 return Tai64n.read(HexFormat.of().parseHex(text), 0);
             }
@@ -114,17 +163,13 @@ final class StoredTimestamps implements TimestampSource {
         return Tai64n.ZERO;
     }
 
-    /// Called under the lock, from [#next].
+    /// Called under the lock.
     private boolean write(Path file, Tai64n bound) {
-        var ownerOnly =
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
         try {
-            if (!Files.isDirectory(directory)) {
-                Files.createDirectories(directory, ownerOnly);
-            }
+            ServiceFiles.createDirectory(directory);
             Path temporary = Files.createTempFile(directory, ".handshake", "");
-            try {
-                store(temporary, HexFormat.of().formatHex(bound.toBytes()) + "\n");
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+                store(channel, bound);
                 Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(temporary);
@@ -138,14 +183,14 @@ final class StoredTimestamps implements TimestampSource {
         }
     }
 
-    private static void store(Path file, String text) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
+    /// The line has a fixed length and lies within one disk sector, so overwriting it is atomic.
+    private static void store(FileChannel channel, Tai64n bound) throws IOException {
+        String line = HexFormat.of().formatHex(bound.toBytes()) + "\n";
+        ByteBuffer bytes = ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII));
+        while (bytes.hasRemaining()) {
+            channel.write(bytes, bytes.position());
         }
+        channel.force(true);
     }
 
     private void warn(String why) {
@@ -159,14 +204,5 @@ final class StoredTimestamps implements TimestampSource {
                 System.Logger.Level.WARNING,
                 "Handshake timestamps are not kept across restarts: {0}",
                 why);
-    }
-
-    private static String hash(PublicKey key) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.toBytes());
-            return HexFormat.of().formatHex(Arrays.copyOf(digest, 8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
     }
 }

@@ -23,6 +23,4 @@ public record TunnelOptions(
         Path stateDirectory) {
     /// The initial MTU of every WireGuard interface: Ethernet's 1500 less 80 for an IPv6 underlay.
     public static final int DEFAULT_MTU = 1420;
-
-    public static final Path STATE_DIRECTORY = Path.of("/var/lib/warren");
 }

@@ -60,11 +60,19 @@ public final class UserspaceDevice implements AutoCloseable {
     /// @throws IOException if the interface or its socket cannot be created; nothing is left behind
     public static UserspaceDevice start(TunnelOptions options, TunSource source)
             throws IOException {
+        return start(options, source, null);
+    }
+
+    /// @param dropRoot if not null, runs when a request has first set the port, and before the
+    ///     device receives anything. The port and the firewall mark cannot change afterwards
+    public static UserspaceDevice start(
+            TunnelOptions options, TunSource source, @Nullable Runnable dropRoot)
+            throws IOException {
         UapiSocket.refuseRunning(options.socketDirectory(), options.name());
         Tun tun = source.open();
         UserspaceDevice device;
         try {
-            device = new UserspaceDevice(options, tun);
+            device = new UserspaceDevice(options, tun, dropRoot);
         } catch (IOException e) {
             tun.close();
             throw e;
@@ -83,7 +91,8 @@ public final class UserspaceDevice implements AutoCloseable {
         Tun open() throws IOException;
     }
 
-    private UserspaceDevice(TunnelOptions options, Tun tun) throws IOException {
+    private UserspaceDevice(TunnelOptions options, Tun tun, @Nullable Runnable dropRoot)
+            throws IOException {
         this.tun = tun;
         Offloads offloads = options.offloads().turnOn(tun);
         this.lanes = Lane.of(tun, offloads.gro());
@@ -106,7 +115,8 @@ public final class UserspaceDevice implements AutoCloseable {
         Sender sender = new Sender(arena, sockets.getFirst(), sendErrors, offloads.gso());
         ListenPort port = new ListenPort(sockets);
         this.control =
-                new DeviceControl(device, timestamps, link, port, inner, sender, System::nanoTime);
+                new DeviceControl(
+                        device, timestamps, link, port, inner, sender, System::nanoTime, dropRoot);
         TunnelParts parts =
                 new TunnelParts(
                         device, control, link, sendErrors, shutdown, offloads, System::nanoTime);

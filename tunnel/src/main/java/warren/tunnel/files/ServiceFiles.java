@@ -23,18 +23,24 @@ public final class ServiceFiles {
         }
     }
 
-    /// Replaces a file atomically, so that the process never reads half of it. Only the owner can
-    /// read the file, and the directory if this creates it.
+    /// Replaces a file atomically, so that the process never reads half of it. The directory's
+    /// permissions decide who can read the file: root, and the process that the directory is for.
     public static void replace(Path directory, String name, String text) throws IOException {
-        Files.createDirectories(
-                directory,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path next = Files.createTempFile(directory, name, null); // with mode 0600
+        createDirectory(directory);
+        Path next = Files.createTempFile(directory, name, null);
         try {
             Files.writeString(next, text);
+            Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-r--r--"));
             Files.move(next, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(next);
         }
+    }
+
+    /// Creates a directory that only its owner can enter, unless the directory exists.
+    public static void createDirectory(Path directory) throws IOException {
+        Files.createDirectories(
+                directory,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 }

@@ -2,59 +2,56 @@
 package warren.tunnel.relay;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.linux.EventFd;
-import warren.tunnel.uapi.DirectoryWatch;
+import warren.tunnel.files.SettingsWatch;
 
-/// The file that says who may use the relay. Whoever writes it replaces it by renaming, and removes
-/// it to end the relay. A thread of its own reads it after each change.
+/// The file that says who may use the relay. A thread of its own reads the file after each change.
 final class MembersFile {
     private static final System.Logger LOG = System.getLogger(MembersFile.class.getName());
 
-    /// A member's two lines have at most 240 characters.
-    private static final int BYTES_MAX = Members.MAX * 240;
-
-    private final Path file;
+    private final SettingsWatch watch;
     private final EventFd changed;
     private volatile @Nullable Members members;
+    private volatile boolean removed;
 
-    /// What was read last, by whoever reads.
-    private String text = "";
-
-    private MembersFile(Path file, EventFd changed) {
-        this.file = file;
+    private MembersFile(SettingsWatch watch, EventFd changed) {
+        this.watch = watch;
         this.changed = changed;
     }
 
-    /// @param changed signalled when the members are others
+    /// @param changed signalled when the members have changed
     /// @throws NoSuchFileException if there is no such file
     static MembersFile follow(Path directory, EventFd changed) throws IOException {
-        MembersFile followed = new MembersFile(directory.resolve("members"), changed);
-        DirectoryWatch watch = DirectoryWatch.of(directory);
-        followed.members = followed.read(Members.NONE);
-        Thread.ofPlatform().name("relay-members").daemon().start(() -> followed.follow(watch));
+        MembersFile followed = new MembersFile(SettingsWatch.open(directory, "members"), changed);
+        followed.members = followed.parse(Members.NONE);
+        Thread.ofPlatform().name("relay-members").daemon().start(followed::followChanges);
         return followed;
     }
 
-    /// Who may use the relay at this moment; null once the file is gone.
+    /// Who may use the relay at this moment; null once the relay must stop.
     @Nullable Members members() {
         return members;
     }
 
-    private void follow(DirectoryWatch watch) {
+    /// Whether the relay stops because it is no longer needed, and not for a replacement.
+    boolean wasRemoved() {
+        return removed;
+    }
+
+    private void followChanges() {
         try (watch) {
-            for (Members now = members; now != null; now = members) {
-                watch.await();
-                members = read(now);
+            while (watch.awaitChange()) {
+                members = parse(Objects.requireNonNull(members));
                 changed.signal();
             }
+            LOG.log(System.Logger.Level.INFO, "Relay stopping: its replacement takes over");
         } catch (NoSuchFileException _) {
-            LOG.log(System.Logger.Level.INFO, "Relay stopping: {0} was removed", file);
+            removed = true;
+            LOG.log(System.Logger.Level.INFO, "Relay stopping: {0} was removed", watch.file());
         } catch (IOException | InterruptedException e) {
             LOG.log(System.Logger.Level.ERROR, "Relay stopping: cannot read its members file", e);
         } finally {
@@ -63,16 +60,8 @@ final class MembersFile {
         }
     }
 
-    private Members read(Members before) throws IOException {
-        String now;
-        try (InputStream in = Files.newInputStream(file)) {
-            now = new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
-        }
-        if (now.equals(text)) { // another file of the directory has changed
-            return before;
-        }
-        text = now;
-        Members read = Members.parse(text.lines().toList(), before);
+    private Members parse(Members before) {
+        Members read = Members.parse(watch.text().lines().toList(), before);
         LOG.log(
                 read.skipped == 0 ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                 "Relay has read its members: members={0} skipped={1}",

@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -44,9 +45,19 @@ public final class Relay {
                 LOG.log(System.Logger.Level.INFO, "Relay is ready: port={0}", port.port());
                 ready.run();
                 loop.run(file, changed);
+                if (file.wasRemoved()) {
+                    discard(table, channel);
+                }
             }
         }
-        Files.deleteIfExists(table);
+    }
+
+    private static void discard(Path table, FileChannel channel) throws IOException {
+        try {
+            Files.deleteIfExists(table);
+        } catch (AccessDeniedException _) { // the relay has given up root
+            channel.truncate(0);
+        }
     }
 
     private static FileChannel open(Path table) throws IOException {

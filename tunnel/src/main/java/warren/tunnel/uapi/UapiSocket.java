@@ -9,11 +9,9 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
-import org.jspecify.annotations.Nullable;
+import warren.linux.privilege.PinnedFile;
 
 /// The listening Unix socket of a device and its name in the file system. Any process that can
 /// connect can read the device's private key, so only the socket's owner has access, from the
@@ -25,12 +23,17 @@ public final class UapiSocket implements AutoCloseable {
 
     private final Path path;
     private final ServerSocketChannel channel;
-    private final Object identity;
 
-    private UapiSocket(Path path, ServerSocketChannel channel, Object identity) {
+    /// The socket's file, which a tunnel without root can no longer look up by name.
+    private final PinnedFile file;
+
+    private final Path realPath;
+
+    private UapiSocket(Path path, ServerSocketChannel channel) throws IOException {
         this.path = path;
         this.channel = channel;
-        this.identity = identity;
+        this.realPath = path.resolveSibling("").toRealPath().resolve(path.getFileName());
+        this.file = PinnedFile.open(path);
     }
 
     /// Call it before creating anything.
@@ -61,7 +64,7 @@ public final class UapiSocket implements AutoCloseable {
             channel.bind(UnixDomainSocketAddress.of(bound), BACKLOG);
             Files.setPosixFilePermissions(bound, PosixFilePermissions.fromString("rw-------"));
             link(directory, path, bound, name);
-            return new UapiSocket(path, channel, identityOf(bound));
+            return new UapiSocket(path, channel);
         } catch (IOException e) {
             channel.close();
             throw e;
@@ -82,18 +85,20 @@ public final class UapiSocket implements AutoCloseable {
     /// Whether the name still belongs to this socket.
     boolean isInPlace() {
         try {
-            return identity.equals(identityOf(path));
+            return file.isAt(realPath);
         } catch (IOException _) { // in any case, no client can reach us by that name
             return false;
         }
     }
 
-    /// Stops listening and removes the name, unless another process owns it by now.
+    /// Stops listening and removes the name, unless another process owns it by now. A tunnel that
+    /// has given up root leaves the name for its successor, the agent or `wg` to remove.
     @Override
     public void close() throws IOException {
         boolean ours = isInPlace();
         channel.close();
-        if (ours) {
+        file.close();
+        if (ours && Files.isWritable(path.resolveSibling(""))) {
             Files.deleteIfExists(path);
         }
     }
@@ -120,13 +125,5 @@ public final class UapiSocket implements AutoCloseable {
             }
             return false;
         }
-    }
-
-    private static Object identityOf(Path path) throws IOException {
-        @Nullable Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-        if (key == null) {
-            throw new NoSuchFileException(path.toString());
-        }
-        return key;
     }
 }

@@ -106,7 +106,8 @@ class DeviceControlTest {
                             new ListenPort(List.of(socket)),
                             inner,
                             new Sender(arena, socket, new SendErrors(), false),
-                            clock);
+                            clock,
+                            null);
             tun.setUp(true);
             control.followInterface();
             onceUp.accept(device, control);

@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.net.PublicKey;
+import warren.tunnel.files.TimestampFiles;
 import warren.wireguard.Tai64n;
 
 class StoredTimestampsTest {
@@ -90,6 +91,25 @@ class StoredTimestampsTest {
         timestamps.use(null);
         assertTrue(next(timestamps).isAfter(Tai64n.ZERO));
         assertFalse(Files.exists(directory()));
+    }
+
+    @Test
+    void anOpenFileKeepsTheBoundWithoutTheDirectoryAndAcrossARotation() throws IOException {
+        StoredTimestamps confined = restarted(KEY);
+        confined.keepFileOpen();
+        Path hidden = Files.move(directory(), temporary.resolve("hidden"));
+        next(confined);
+        now = now.plus(Duration.ofDays(1));
+        confined.replace(OTHER);
+        Tai64n before = next(confined);
+        Files.move(hidden, directory());
+        TimestampFiles.rename(directory(), KEY, OTHER);
+
+        now = now.minus(Duration.ofDays(400));
+        StoredTimestamps successor = restarted(OTHER);
+        successor.keepFileOpen();
+
+        assertTrue(next(successor).isAfter(before));
     }
 
     private StoredTimestamps restarted(PublicKey key) {

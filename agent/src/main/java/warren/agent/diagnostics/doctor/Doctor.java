@@ -40,6 +40,7 @@ import warren.control.PeerCount;
 import warren.control.api.StepDetail;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
+import warren.tunnel.confine.PrivilegeNote;
 import warren.tunnel.relay.RelayOptions;
 
 /// Reports every health check, and adds the tests that are too expensive for `status`. Changes
@@ -78,8 +79,20 @@ public record Doctor(
                 report.add(entryPointResult.get());
             }
         }
+        privileges().forEach(report::add);
         Stream.ofNullable(docker.get()).forEach(report::add);
         return report.finish("this host and its network meet Warren's requirements");
+    }
+
+    /// Names the running processes that could not give up their privileges.
+    private List<CheckResult> privileges() {
+        List<String> notes;
+        try {
+            notes = PrivilegeNote.readAll(core.config().runDirectory());
+        } catch (IOException e) {
+            notes = List.of("cannot tell whether a process runs as root: " + e.getMessage());
+        }
+        return notes.stream().map(it -> CheckResult.inconclusive("privileges", it)).toList();
     }
 
     /// @return null if this node is not an entry point, or the report already says why it fails

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.control.ControlClient;
+import warren.lab.Await;
+import warren.lab.Fixtures;
+import warren.lab.Lan;
+import warren.lab.Machine;
+import warren.lab.Office;
+import warren.lab.Scenario;
+import warren.lab.WarrenNode;
+
+/// The privileges of the processes that the agent starts, without systemd. Both nodes run from a
+/// directory that only root can enter. All steps use one cluster, in order.
+///
+///     blocked ─ office with only HTTPS ─ entry, which is also a relay and a gateway
+@Tag("root")
+@Scenario
+final class ConfinementTest {
+    private static final String AT_ENTRY = "10.100.0.2";
+
+    @AutoClose private static Lan internet;
+    @AutoClose private static Office office;
+    private static WarrenNode entry;
+    private static WarrenNode blocked;
+
+    @BeforeAll
+    static void createNodes() {
+        internet = new Lan();
+        office = Office.on(internet, 1);
+        office.allowOnlyHttps();
+        entry = inPrivateDirectory(internet.machine("entry", 1));
+        blocked = inPrivateDirectory(office.machine("blocked", 2));
+    }
+
+    /// Hides the distribution from other users without moving it, which would cost its AOT caches.
+    private static WarrenNode inPrivateDirectory(Machine machine) {
+        machine.export("dist", Path.of(Dist.launcher()).getParent().getParent().toString());
+        machine.sh(
+                """
+                mkdir /run/dist && mount --bind "$dist" /run/dist
+                mount -t tmpfs -o mode=0700 private "${dist%/*}"
+                mkdir "$dist" && mount --move /run/dist "$dist"
+                """);
+        return new WarrenNode(machine, Dist.launcher());
+    }
+
+    private static void assertConfined() {
+        String script = Manual.ROOT.resolve("systemtest/check-confinement").toString();
+        assertEquals(4, entry.machine().run(script).orFail().out().lines().count());
+    }
+
+    private static String tunnelSocket(WarrenNode node, int port) {
+        return node.machine().sh("ss -Hulne4 sport = " + port + " | grep -o 'ino:[0-9]*' | sort");
+    }
+
+    private static List<String> privileges(WarrenNode node) {
+        return node.ask(ControlClient::doctor).steps().stream()
+                .filter(it -> it.about().equals("privileges"))
+                .map(it -> it.text())
+                .toList();
+    }
+
+    @Test
+    @Order(1)
+    void processesWithoutPrivilegesCarryTraffic() {
+        entry.machine().export("WARREN_TOKEN", "a-credential");
+        entry.machine().export("CLOUD_PASSWORD", "a-credential");
+        entry.configure("websocket = 443");
+        entry.initEntryPoint(443);
+        blocked.joinByInvitation(entry);
+        entry.warren("device", "add", "laptop").orFail();
+        entry.container("c", AT_ENTRY);
+        blocked.container("c", null);
+        blocked.awaitPing("c", AT_ENTRY);
+        entry.await(
+                "the relay is ready",
+                _ -> Files.exists(entry.machine().file("/run/warren/relay/build")));
+
+        assertConfined();
+        assertTrue(entry.machine().sh("wg show wg0").contains("latest handshake"));
+        String holders =
+                "for pid in $(pgrep -x java); do grep -l a-credential /proc/$pid/environ || true; done";
+        assertEquals(
+                1,
+                entry.machine().sh(holders).lines().count(),
+                "only the agent has the credentials");
+    }
+
+    /// New sockets would get small buffers.
+    @Test
+    @Order(2)
+    void theTunnelKeepsItsSocketsWhileItsInterfaceIsDown() {
+        String before = tunnelSocket(entry, 51820);
+        entry.machine().sh("ip link set wg0 down"); // the agent sets it up again
+        blocked.awaitPing("c", AT_ENTRY);
+        assertEquals(before, tunnelSocket(entry, 51820));
+    }
+
+    @Test
+    @Order(3)
+    @Tag("long")
+    void theTimestampFileFollowsAKeyRotation() {
+        String expected =
+                "echo handshake-$(wg show wg0 public-key | base64 -d | sha256sum | cut -c -16)";
+        String actual = "cd /var/lib/warren; echo handshake-*";
+        String before = blocked.machine().sh(expected);
+        assertEquals(before, blocked.machine().sh(actual));
+
+        blocked.warren("key", "rotate").orFail();
+
+        blocked.await("the file is renamed", _ -> !blocked.machine().sh(actual).equals(before));
+        assertEquals(blocked.machine().sh(expected), blocked.machine().sh(actual));
+        blocked.awaitPing("c", AT_ENTRY);
+    }
+
+    @Test
+    @Order(4)
+    @Tag("long")
+    void aNewProcessBindsAChangedPortBelow1024() {
+        blocked.configure("port = 443");
+        blocked.upgrade(Dist.launcher());
+
+        blocked.await("the port is bound", _ -> !tunnelSocket(blocked, 443).isEmpty());
+        blocked.awaitPing("c", AT_ENTRY);
+        blocked.awaitHealthy();
+        assertFalse(blocked.machine().succeeds("pgrep", "-u", "0", "-f", "WireguardMain"));
+        assertEquals(List.of(), privileges(blocked));
+    }
+
+    /// The systemd unit of that release does not let the agent signal other users' processes.
+    @Test
+    @Order(5)
+    @Tag("long")
+    void anEarlierAgentWithoutCapKillReplacesThemAndViceVersa() {
+        String old = Fixtures.path("old-release", "542508b9");
+        replaceAll(without("kill", entry.machine(), old), old);
+        replaceAll(Dist.launcher(), Dist.launcher());
+        assertConfined();
+    }
+
+    private static void replaceAll(String command, String launcher) {
+        entry.upgrade(command);
+        String build = launcher.replaceFirst("bin/warren$", "build");
+        String current = "cd /run/warren; cat *.build */build | grep -Ff '" + build + "' | wc -l";
+        entry.await("all four are replaced", _ -> entry.machine().sh(current).equals("4\n"));
+        blocked.awaitPing("c", AT_ENTRY);
+        entry.awaitHealthy();
+    }
+
+    private static String without(String capability, Machine machine, String launcher) {
+        machine.write(
+                "/run/limited",
+                "#!/bin/sh\nexec setpriv --bounding-set -%s '%s' \"$@\"\n"
+                        .formatted(capability, launcher));
+        machine.sh("chmod +x /run/limited");
+        return "/run/limited";
+    }
+
+    @Test
+    @Order(6)
+    @Tag("long")
+    void doctorNamesTheProcessesThatCannotGiveUpRoot() {
+        restartAll(without("setuid", blocked.machine(), Dist.launcher()));
+        assertLinesMatch(
+                List.of(
+                        "the tunnel process keeps root's privileges.*CAP_SETUID.*",
+                        "the websocket process keeps root's privileges.*"),
+                privileges(blocked));
+
+        restartAll(Dist.launcher());
+        assertEquals(List.of(), privileges(blocked), "the notes of exited processes do not count");
+    }
+
+    private static void restartAll(String launcher) {
+        blocked.stopAgent("TERM");
+        blocked.machine().sh("pkill -x java; while ss -Hulnp | grep -q java; do sleep 0.05; done");
+        blocked.upgrade(launcher);
+        blocked.awaitPing("c", AT_ENTRY);
+    }
+
+    @Test
+    @Order(7)
+    void teardownRemovesTheSocketsThatTheTunnelsCannot() {
+        entry.stopAgent("TERM");
+        entry.machine()
+                .sh(
+                        "pkill -f 'WireguardMain.*wrde[v]'; while ip link show wrde'v'; do sleep 0.05; done");
+
+        entry.warren("teardown").orFail();
+
+        assertEquals("", entry.machine().sh("ls -A /run/wireguard"));
+        Await.until("all processes exit", () -> entry.machine().sh("ss -Huln").isBlank());
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.tunnel.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import warren.net.PublicKey;
+
+/// The names of the files in which a userspace tunnel keeps a bound on its handshake timestamps.
+public final class TimestampFiles {
+    public static final Path DIRECTORY = Path.of("/var/lib/warren");
+
+    private TimestampFiles() {}
+
+    public static Path of(Path directory, PublicKey key) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.toBytes());
+            return directory.resolve("handshake-" + HexFormat.of().formatHex(digest, 0, 8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+
+    /// Called by the agent after a key rotation. A tunnel without root cannot create a file for
+    /// the new key, so it goes on writing to the file that it has open.
+    public static void rename(Path directory, PublicKey from, PublicKey to) throws IOException {
+        try {
+            Files.move(of(directory, from), of(directory, to), StandardCopyOption.ATOMIC_MOVE);
+        } catch (NoSuchFileException _) {
+            // A tunnel of an earlier release has deleted the file, and creates the new one itself.
+        }
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.tunnel.files;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import warren.tunnel.Standby;
+
+@Timeout(60)
+final class SettingsWatchTest {
+    @TempDir Path directory;
+    @AutoClose private SettingsWatch watch;
+    private long nowNanos;
+
+    @BeforeEach
+    void open() throws IOException {
+        ServiceFiles.replace(directory, "settings", "first");
+        watch = new SettingsWatch(directory, "settings", () -> nowNanos);
+    }
+
+    @Test
+    void followsTheFileUntilItIsRemoved() throws Exception {
+        assertEquals("first", watch.text());
+        ServiceFiles.replace(directory, "settings", "second");
+        assertTrue(watch.awaitChange());
+        assertEquals("second", watch.text());
+
+        Files.delete(watch.file());
+        assertThrows(NoSuchFileException.class, watch::awaitChange);
+    }
+
+    @Test
+    void endsWhenTheAgentReleasesAReplacement() throws Exception {
+        Standby standby = Standby.in(directory);
+        Files.createFile(standby.file());
+        standby.release();
+
+        assertFalse(watch.awaitChange());
+    }
+
+    /// If the agent has stopped, nothing would start another process.
+    @Test
+    void goesOnWhenAReplacementGivesUp() throws Exception {
+        Standby standby = Standby.in(directory);
+        // Each event reads the clock once. The file changes only after both events.
+        LongSupplier clock =
+                () -> {
+                    if (nowNanos > 0) {
+                        assertDoesNotThrow(
+                                () -> ServiceFiles.replace(directory, "settings", "second"));
+                    }
+                    nowNanos += SettingsWatch.STANDBY_TIMEOUT.toNanos();
+                    return nowNanos;
+                };
+        try (SettingsWatch slow = new SettingsWatch(directory, "settings", clock)) {
+            Files.createFile(standby.file());
+            standby.release();
+
+            assertTrue(slow.awaitChange());
+        }
+    }
+}
