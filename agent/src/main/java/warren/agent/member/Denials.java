@@ -2,10 +2,10 @@
 package warren.agent.member;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.problem.ProblemCode;
+import warren.cluster.gossip.Gossip;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -20,15 +20,8 @@ import warren.control.Finding;
 /// Any member can seal such a denial, so it proves nothing. But all members drop a node that is
 /// really excluded. A denial therefore excludes this node only while it hears no peer.
 final class Denials {
-    /// Gossip asks a member after this long without a datagram, before its peers count as dead.
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private record Denial(
-            JoinFailure reason,
-            ClusterSecret under,
-            @Nullable NodeRecord sender,
-            long nanos,
-            boolean wasAlone) {
+            JoinFailure reason, ClusterSecret under, @Nullable NodeRecord sender, long nanos) {
         ProblemCode code() {
             return reason == JoinFailure.EVICTED
                     ? ProblemCode.EVICTED
@@ -54,7 +47,7 @@ final class Denials {
     /// @param reason `EVICTED` or `OUTDATED`
     /// @param sender null unless the tunnel has authenticated the member
     void add(JoinFailure reason, ClusterSecret under, @Nullable NodeRecord sender) {
-        Denial denial = new Denial(reason, under, sender, host.nanoTime(), isAlone());
+        Denial denial = new Denial(reason, under, sender, host.nanoTime());
         if (applies(denial)) {
             last = denial;
         }
@@ -93,9 +86,10 @@ final class Denials {
     }
 
     /// A denial under an older secret may come from a member that was misled or evicted since.
+    /// A denial expires, unless this node has had no live peer from the time that it arrived.
     private boolean applies(Denial denial) {
         boolean recent = host.nanoTime() - denial.nanos < Refusals.VALID_NANOS;
-        if (!recent && !(denial.wasAlone && isAlone())) {
+        if (!recent && !gossip.isAloneSince(denial.nanos)) {
             return false;
         }
         List<Epoch> newer =
@@ -106,7 +100,7 @@ final class Denials {
             return newer.isEmpty() && gossip.pendingPeers().isEmpty();
         }
         return newer.isEmpty()
-                || (isAlone()
+                || (gossip.view().isAlone()
                         && newer.size() < Epochs.KEPT
                         && newer.stream().noneMatch(Denials::evicts));
     }
@@ -116,10 +110,7 @@ final class Denials {
     }
 
     private boolean hearsNoPeer() {
-        return isAlone() || !gossip.hasHeardSince(host.nanoTime() - SILENCE_NANOS);
-    }
-
-    private boolean isAlone() {
-        return gossip.view().alive().isEmpty();
+        return gossip.view().isAlone()
+                || !gossip.hasHeardSince(host.nanoTime() - Gossip.SILENCE_NANOS);
     }
 }

@@ -77,6 +77,7 @@ public final class GossipLoop implements KeyPublisher {
     private volatile MembersView view;
     private volatile GossipStatus status = GossipStatus.NONE;
     private volatile long heardNanos;
+    private volatile long hadLivePeerNanos;
     private final PeerEpochs peerEpochs;
 
     /// @param node as loaded or just created; its own record must have been saved
@@ -85,6 +86,7 @@ public final class GossipLoop implements KeyPublisher {
         this.host = host;
         this.peerEpochs = new PeerEpochs(this::view, host::nanoTime);
         this.heardNanos = host.nanoTime();
+        this.hadLivePeerNanos = host.nanoTime();
         this.loop = host.loop("gossip", this::onTimer);
         this.node = node;
         this.files = files;
@@ -315,6 +317,11 @@ public final class GossipLoop implements KeyPublisher {
         return heardNanos - nanos > 0;
     }
 
+    /// Whether no peer has been alive after this time.
+    boolean isAloneSince(long nanos) {
+        return view.isAlone() && nanos - hadLivePeerNanos >= 0;
+    }
+
     public List<KnownNode> known() throws IOException {
         return loop.call(gossip::known);
     }
@@ -478,6 +485,9 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private void publishView() {
+        if (!view.isAlone()) {
+            hadLivePeerNanos = host.nanoTime();
+        }
         view = new MembersView(records.own(), gossip.members());
         viewOutdated = false;
         publishStatus(host.nanoTime());

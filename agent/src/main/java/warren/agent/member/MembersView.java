@@ -24,6 +24,11 @@ public record MembersView(NodeRecord own, List<Member> members) {
         return members.stream().filter(it -> it.state() == MemberState.ALIVE).toList();
     }
 
+    /// Whether no other node is alive.
+    boolean isAlone() {
+        return members.stream().noneMatch(it -> it.state() == MemberState.ALIVE);
+    }
+
     /// Whether this node or a listed one accepts WebSocket connections.
     public boolean hasEntryPoint() {
         return own.entryPoint() != null

@@ -98,7 +98,7 @@ final class Refusals {
     /// outdated: the member that is ahead may have rotated on its own during a partition.
     @Nullable Finding exclusion() {
         Finding denied = denials.believed();
-        if (denied != null || !isAlone() || !gossip.pendingPeers().isEmpty()) {
+        if (denied != null || !gossip.view().isAlone() || !gossip.pendingPeers().isEmpty()) {
             return denied;
         }
         for (Member member : gossip.view().listed()) {
@@ -215,9 +215,5 @@ final class Refusals {
         int own = gossip.keyring().newest().number();
         long theirs = own + epochLead(member);
         return " (epoch " + own + " here, " + theirs + " on " + member.name() + ")";
-    }
-
-    private boolean isAlone() {
-        return gossip.view().alive().isEmpty();
     }
 }

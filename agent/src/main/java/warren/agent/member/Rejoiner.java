@@ -80,7 +80,7 @@ public final class Rejoiner {
 
     /// The [#exclusion] as one line.
     public @Nullable String exclusionReason() {
-        Finding exclusion = refusals.exclusion();
+        Finding exclusion = exclusion();
         return exclusion == null ? null : exclusion.line();
     }
 

@@ -72,6 +72,24 @@ final class FalseDenialTest {
         assertFalse(ProblemCode.EVICTED.isIn(a.daemon().status().findings()));
     }
 
+    @Test
+    void aLieFromAnEarlierOutageDoesNotCountInTheNext() throws IOException {
+        b.powerOff();
+        bad.powerOff();
+        liar.denyEveryone(true);
+        agents.pass(Duration.ofMinutes(5));
+        agents.network().blockTcp(); // so that b returns without a join exchange
+        agents.pass(Duration.ofMinutes(6));
+        assertTrue(ProblemCode.EVICTED.isIn(a.daemon().status().findings()));
+
+        b.restart();
+        agents.pass(SETTLE);
+        assertEquals("alive", a.peerStates().get("b"));
+        b.powerOff();
+        agents.pass(SETTLE);
+        assertFalse(ProblemCode.EVICTED.isIn(a.daemon().status().findings()));
+    }
+
     /// To this node, the lie looks exactly like an eviction.
     @Test
     void aNodeWithoutLivePeersEvictsByForce() throws IOException {

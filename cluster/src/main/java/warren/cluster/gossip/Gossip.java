@@ -47,6 +47,10 @@ public final class Gossip {
     /// it fits an underlay of 1280 bytes.
     public static final int MAX_DATAGRAM = 1100;
 
+    /// After this long without a datagram, a node reports [GossipEvent.RecoveryDue], although its
+    /// peers do not count as dead yet.
+    public static final long SILENCE_NANOS = GossipLayout.SILENCE;
+
     /// Receives outgoing datagrams and events. [Gossip]'s methods call it on their own thread; it
     /// must not call methods of [Gossip] that change anything.
     public interface Outbox {
