@@ -410,6 +410,7 @@ public final class GossipLoop implements KeyPublisher {
         }
         refreshNames();
         names.saveIfDue(nowNanos);
+        networks.correctReservationIfDue(nowNanos);
         networks.saveIfChanged();
         absences.saveIfDue(nowNanos);
         if (records.isDue(nowNanos)) {

@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.store.NodeFiles;
@@ -71,16 +72,38 @@ public final class NetworkReplica {
                 });
     }
 
-    /// Also corrects a reservation that another member has made in this node's name.
-    private void publishReservation() throws IOException {
-        NodeId self = gossip.own().id();
-        if (table.reservedBy(self) != reserved) {
-            write(new Reservation(self, version(Reservation.key(self)), reserved));
+    /// Overwrites a reservation that another member has made in this node's name.
+    void correctReservationIfDue(long nowNanos) {
+        if (nowNanos - correctedNanos < CORRECTION_INTERVAL_NANOS) {
+            return;
+        }
+        correctedNanos = nowNanos;
+        try {
+            publishReservation();
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "reservation not corrected reason={0}", e.getMessage());
         }
     }
 
+    private void publishReservation() throws IOException {
+        Reservation correction = correctionOf(table);
+        if (correction != null) {
+            write(correction);
+        }
+    }
+
+    /// The entry that gives a table this node's real reservation; null if the table has it.
+    private @Nullable Reservation correctionOf(NetworkTable held) {
+        NodeId self = gossip.own().id();
+        if (held.reservedBy(self) == reserved) {
+            return null;
+        }
+        long version = held.nextVersion(Reservation.key(self), host.millis());
+        return new Reservation(self, version, reserved);
+    }
+
     /// A damaged file does not stop the node: peers have copies, and Docker keeps its networks.
-    void restore() {
+    void restore() throws IOException {
         gossip.useClock(host);
         try {
             gossip.restoreNetworks(files.networks(), host.nanoTime());
@@ -89,7 +112,8 @@ public final class NetworkReplica {
         }
         saved = gossip.networks();
         table = saved;
-        reserved = table.reservedBy(gossip.own().id());
+        // Earlier releases saved forged reservations. If Docker is enabled, it corrects them.
+        reserved = files.isDockerEnabled() ? table.reservedBy(gossip.own().id()) : 0;
     }
 
     /// Publishes what gossip has learned to other threads.
@@ -103,13 +127,8 @@ public final class NetworkReplica {
     /// After a failure, `status` reports the state directory and the next call tries again.
     void saveIfChanged() {
         try {
-            if (host.nanoTime() - correctedNanos >= CORRECTION_INTERVAL_NANOS) {
-                correctedNanos = host.nanoTime();
-                publishReservation();
-            }
-            // After a restart, this node would take a false reservation for its own.
-            if (saved != table && table.reservedBy(gossip.own().id()) == reserved) {
-                files.saveNetworks(table);
+            if (saved != table) {
+                save(table);
                 saved = table;
             }
         } catch (IOException e) {
@@ -117,12 +136,18 @@ public final class NetworkReplica {
         }
     }
 
+    /// Never saves a forged reservation, which this node would take for its own after a restart.
+    private void save(NetworkTable next) throws IOException {
+        Reservation correction = correctionOf(next);
+        files.saveNetworks(correction == null ? next : next.merge(List.of(correction)));
+    }
+
     private long version(String key) {
         return table.nextVersion(key, host.instant().toEpochMilli());
     }
 
     private void write(NetworkEntry entry) throws IOException {
-        files.saveNetworks(table.merge(List.of(entry)));
+        save(table.merge(List.of(entry)));
         gossip.publishNetwork(entry, host.nanoTime());
         saved = gossip.networks();
         refresh();
