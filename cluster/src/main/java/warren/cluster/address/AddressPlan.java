@@ -523,15 +523,9 @@ public final class AddressPlan {
         if (claims.size() >= NodeContent.MAX_CLAIMS) {
             return tooMany();
         }
-        long next =
-                Math.min(
-                        Math.max(
-                                        claims.lamport(),
-                                        others.highestLamport(CounterCeiling.ofEvents(clock)))
-                                + 1,
-                        Claim.MAX_LAMPORT);
+        observe(others);
         List<Claim> grown = new ArrayList<>(claims());
-        grown.add(new Claim(prefix, next, prefix.isSingle()));
+        grown.add(new Claim(prefix, claims.peekNextLamport(), prefix.isSingle()));
         int bytes = claims.size() == 0 ? 0 : excess.applyAsInt(grown);
         return bytes == 0
                 ? null

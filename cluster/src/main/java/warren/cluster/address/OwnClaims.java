@@ -121,8 +121,13 @@ final class OwnClaims {
         lamport = Math.min(lamport, ceiling);
     }
 
+    /// What [#nextLamport] would return.
+    long peekNextLamport() {
+        return Math.min(lamport + 1, Claim.MAX_LAMPORT);
+    }
+
     long nextLamport() {
-        lamport = Math.min(lamport + 1, Claim.MAX_LAMPORT);
+        lamport = peekNextLamport();
         return lamport;
     }
 

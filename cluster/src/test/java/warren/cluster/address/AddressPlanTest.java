@@ -8,12 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +31,7 @@ import warren.cluster.node.Nodes;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.limit.CounterCeiling;
 
 final class AddressPlanTest {
     private static final long SETTLE = AddressPlan.SETTLE_NANOS;
@@ -55,6 +59,17 @@ final class AddressPlanTest {
         assertEquals(
                 List.of(Nodes.claim("10.100.0.2", 1), Nodes.claim("10.100.0.3", 2)), plan.claims());
         assertEquals(address("10.100.0.2"), given(plan.allocate("a", null, NO_PEERS, 0)));
+    }
+
+    @Test
+    void aSavedCounterAboveTheCeilingIsLowered() {
+        byte[] file = new AddressFile(Claim.MAX_LAMPORT, List.of(), new TreeMap<>()).toBytes();
+        AddressPlan restored =
+                AddressPlan.parse(file, OverlayNetwork.DEFAULT, self.id(), new Random(1));
+        InstantSource clock = InstantSource.fixed(Instant.parse("2026-01-01T00:00:00Z"));
+        restored.useClock(clock);
+        restored.prepare(NO_PEERS, 0);
+        assertEquals(CounterCeiling.ofEvents(clock) + 1, restored.claims().getFirst().lamport());
     }
 
     @Test
