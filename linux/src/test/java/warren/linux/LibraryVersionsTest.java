@@ -63,11 +63,14 @@ final class LibraryVersionsTest {
     }
 
     @Test
-    void libcrypto3AndGlibcOfDebian13() throws Exception {
+    void libcrypto3AndGlibcOfDebian13(@TempDir Path directory) throws Exception {
         String libraries = DebianRoot.of("trixie", "libssl3t64").path("usr/" + LIBRARIES);
+        // This name is tried first, so the link hides the host's OpenSSL 4.
+        Files.createSymbolicLink(
+                directory.resolve("libcrypto.so.4"), Path.of(libraries, "libcrypto.so.3"));
         String map =
                 ForkedTests.run(
-                        javaOn(libraries),
+                        javaOn(libraries, directory + ":" + libraries),
                         "libc.CallsTest",
                         "crypto.ChaCha20Poly1305KeyTest",
                         "curve.Curve25519Test");
@@ -77,7 +80,7 @@ final class LibraryVersionsTest {
     @Test
     void glibcOfDebian11() throws Exception {
         String libraries = bullseye().path(LIBRARIES);
-        String map = ForkedTests.run(javaOn(libraries), "libc.CallsTest", "WaitingTest");
+        String map = ForkedTests.run(javaOn(libraries, libraries), "libc.CallsTest", "WaitingTest");
         assertMapped(libraries + "/libc.so.6", map);
     }
 
@@ -131,9 +134,9 @@ final class LibraryVersionsTest {
                         List.of("env", "LD_LIBRARY_PATH=" + link.getParent(), JAVA), tests));
     }
 
-    private static List<String> javaOn(String libraries) throws Exception {
+    private static List<String> javaOn(String libraries, String searchPath) throws Exception {
         List<String> java =
-                List.of(libraries + "/ld-linux-x86-64.so.2", "--library-path", libraries, JAVA);
+                List.of(libraries + "/ld-linux-x86-64.so.2", "--library-path", searchPath, JAVA);
         List<String> probe = new ArrayList<>(java);
         probe.add("-version");
         assumeFalse(
