@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.limit.ConnectionThreads;
 import warren.net.limit.PendingConnections;
 
 /// Serves HTTP/1.1 to a limited number of clients, of which a new one displaces an old one.
@@ -26,16 +27,14 @@ public final class BoundedConnections implements ServerConnectionSelector {
     private static final IpAddress LOCAL = IpAddress.v4(0);
 
     private final ServerConnectionSelector http;
-    private final PendingConnections<Thread> open;
-    private final Predicate<Thread> keep;
+    private final ConnectionThreads threads;
 
     private BoundedConnections(Http1Config protocol, int capacity, Predicate<Thread> keep) {
         this.http = Http1ConnectionSelector.builder().config(protocol).build();
-        this.open = new PendingConnections<>(capacity);
-        this.keep = keep;
+        this.threads = new ConnectionThreads(capacity, keep);
     }
 
-    /// @param keep whether a thread's connection must stay; true for far fewer than `capacity`
+    /// @param keep see [ConnectionThreads]
     public static WebServerConfig.Builder server(
             Http1Config protocol, int capacity, Predicate<Thread> keep) {
         return WebServer.builder()
@@ -80,18 +79,7 @@ public final class BoundedConnections implements ServerConnectionSelector {
 
         @Override
         public void handle(Limit limit) throws InterruptedException {
-            Thread displaced = open.add(Thread.currentThread(), source);
-            while (displaced != null && keep.test(displaced)) {
-                displaced = open.add(displaced, source);
-            }
-            if (displaced != null) {
-                displaced.interrupt(); // closes its socket
-            }
-            try {
-                connection.handle(limit);
-            } finally {
-                open.remove(Thread.currentThread());
-            }
+            threads.serve(source, () -> connection.handle(limit));
         }
 
         @Override

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import warren.control.NodeStatus;
 import warren.control.api.AgentClient;
 import warren.net.IpPrefix;
-import warren.net.limit.PendingConnections;
+import warren.net.limit.ConnectionThreads;
 
 /// Serves the page on loopback to clients that know its random key. The key is the first path
 /// segment, because a cookie would also be sent to other ports of this host.
@@ -40,7 +40,7 @@ public final class WebServer implements AutoCloseable {
 
     private static final IpPrefix CLIENTS = IpPrefix.parse(ADDRESS + "/32");
 
-    private final PendingConnections<Thread> requests = new PendingConnections<>(MAX_REQUESTS);
+    private final ConnectionThreads requests = new ConnectionThreads(MAX_REQUESTS, _ -> false);
     private final HttpServer server;
     private final WebRoutes routes;
     private final String prefix;
@@ -79,15 +79,7 @@ public final class WebServer implements AutoCloseable {
 
     /// Reads and answers a request, which may displace the oldest unfinished request.
     private void serve(Runnable request) {
-        Thread displaced = requests.add(Thread.currentThread(), CLIENTS);
-        if (displaced != null) {
-            displaced.interrupt(); // closes its socket
-        }
-        try {
-            request.run();
-        } finally {
-            requests.remove(Thread.currentThread());
-        }
+        requests.serve(CLIENTS, request::run);
     }
 
     private void handle(HttpExchange exchange) throws IOException {

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Connections that have not yet authenticated. A new one is always
-/// accepted: if the table is full, the source with the most connections loses its oldest one. So
-/// idle connections from a few sources harm only those sources. Even against many sources, a
-/// joining node has as long as they need to open [#CAPACITY] connections. Thread-safe.
+/// The connections that a listener may close to make room, such as unauthenticated ones. A new one
+/// is always accepted: if the table is full, the source with the most connections loses its oldest
+/// one. So idle connections from a few sources harm only those sources. Even against many sources,
+/// a client has as long as they need to fill the table. Thread-safe.
 public final class PendingConnections<T> {
-    /// Each connection costs a descriptor, its threads and its buffers.
+    /// The default. Each connection costs a descriptor, its threads and its buffers.
     static final int CAPACITY = 256;
 
     /// Oldest first.
