@@ -53,6 +53,11 @@ final class JoinChannel implements AutoCloseable {
         maxFrame = JoinLayout.MAX_FRAME;
     }
 
+    /// Accepts frames as long as a WELCOME can be. Call it after [#secure].
+    void expectWelcome() {
+        maxFrame = JoinLayout.MAX_WELCOME_FRAME;
+    }
+
     /// Appends bytes from the stream. The buffer never holds more than the new bytes plus
     /// one frame.
     void append(byte[] bytes) {

@@ -196,6 +196,7 @@ public final class JoinInitiator implements AutoCloseable {
         byte[] receive = new byte[32];
         handshake.split(send, receive);
         channel.secure(send, receive);
+        channel.expectWelcome();
         byte[] proof =
                 identity.sign(JoinProof.message(JoinLayout.INITIATOR_PROOF, handshake.hash()));
         steps.add(new JoinStep.Send(channel.seal(JoinMessage.present(record, proof))));

@@ -57,8 +57,13 @@ final class JoinLayout {
     /// A NODES message ends once it is longer than this.
     static final int CHUNK = 16 * 1024;
 
-    /// The longest frame: a full [#CHUNK], one more record, and the encryption overhead.
+    /// The longest frame apart from WELCOME: a full [#CHUNK], one more record, and the encryption
+    /// overhead.
     static final int MAX_FRAME = CHUNK + 2 * 1024;
+
+    /// A WELCOME has the rotations of all secrets, and any member can fill a rotation with 11 KiB
+    /// of evictions. If that exceeded this limit, no later secret or eviction could spread.
+    static final int MAX_WELCOME_FRAME = Epochs.KEPT * 12 * 1024;
 
     /// How many secrets we try on a HELLO: all that a node holds. We always try them all, so that
     /// the time taken does not reveal which one matched.
