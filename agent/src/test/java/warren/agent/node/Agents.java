@@ -249,6 +249,15 @@ final class Agents implements AutoCloseable {
             return daemon;
         }
 
+        NodeComponents components() throws IOException {
+            return daemon.running().components();
+        }
+
+        IpAddress nodeAddress() throws IOException {
+            SavedNode node = saved();
+            return NodeAddress.of(node.cluster().id(), node.identity().id());
+        }
+
         /// The address of its container, after [#attach].
         IpAddress container() {
             return Objects.requireNonNull(container);

@@ -10,6 +10,7 @@ import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.ExtremeValues;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Identity;
 import warren.cluster.node.MemberState;
@@ -28,15 +29,20 @@ public final class ExtremeGossip {
     /// The names of the networks that [#next] defines and removes.
     public static final List<String> NETWORKS = List.of("front", "back", "spare");
 
+    /// Without [GossipDatagram.Malformed].
+    private static final int TYPES = GossipDatagram.class.getPermittedSubclasses().length - 1;
+
     private final ClusterId cluster;
     private final Identity identity;
     private final Identity invented;
     private final GossipSeal seal;
     private final NodeRecord own;
     private final Random random;
+    private final ExtremeValues values;
     private List<NodeRecord> members = List.of();
     private Instant now = Instant.EPOCH;
     private int sent;
+    private int signed;
 
     public ExtremeGossip(
             ClusterId cluster,
@@ -50,6 +56,7 @@ public final class ExtremeGossip {
         this.seal = new GossipSeal(identity, secrets);
         this.own = own;
         this.random = random;
+        this.values = new ExtremeValues(random);
     }
 
     /// A datagram whose header names a secret that does not exist.
@@ -74,21 +81,23 @@ public final class ExtremeGossip {
     public byte[] next(NodeRecord to, List<NodeRecord> honest, Instant time) {
         members = honest;
         now = time;
-        int type = GossipLayout.PING + sent++ % GossipLayout.NETWORK_ENTRIES;
+        int type = GossipLayout.PING + sent++ % TYPES;
         WireWriter body = new WireWriter();
         switch (type) {
             case GossipLayout.PING_REQUEST -> body.put(anyId()).put(update());
-            case GossipLayout.SYNC_ROOT -> body.u64(number()).u64(number());
+            case GossipLayout.SYNC_ROOT -> body.u64(values.number()).u64(values.number());
             case GossipLayout.SYNC_BUCKETS, GossipLayout.NAME_BUCKETS ->
                     body.put(digest(GossipLayout.BUCKETS));
             case GossipLayout.SYNC_ENTRIES -> GossipDatagram.write(body, bucket());
             case GossipLayout.SYNC_WANT -> body.put(anyId()).put(anyId());
             case GossipLayout.NAME_OFFERS -> body.put(offer());
-            case GossipLayout.NAME_WANT -> body.put(anyId()).u8(pick(0, 31, 255));
+            case GossipLayout.NAME_WANT -> body.put(anyId()).u8(values.pick(0, 31, 255));
             case GossipLayout.NETWORK_DIGEST ->
-                    body.u8(pick(0, 1)).put(digest(GossipLayout.NETWORK_BUCKETS));
+                    body.u8(values.pick(0, 1)).put(digest(GossipLayout.NETWORK_BUCKETS));
             case GossipLayout.NETWORK_ENTRIES -> body.put(NetworkCodec.encode(network()));
-            default -> body.put(update());
+            case GossipLayout.PING, GossipLayout.ACK, GossipLayout.GOSSIP, GossipLayout.NAME_PUSH ->
+                    body.put(update());
+            default -> throw new AssertionError("datagram type " + type + " is not covered");
         }
         return seal(to, own, type, body);
     }
@@ -98,103 +107,116 @@ public final class ExtremeGossip {
                 new MemberEntry(to, MemberState.ALIVE, 1, 0),
                 new MemberEntry(from, MemberState.ALIVE, incarnation(), 0),
                 type,
-                (int) number(),
+                (int) values.number(),
                 body);
     }
 
     private byte[] update() {
-        NodeRecord about = pick(members);
+        NodeRecord about = values.pick(members);
         return switch (random.nextInt(6)) {
             case 0 ->
                     GossipUpdate.state(
                             new GossipUpdate.State(
                                     about.id(),
                                     state(),
-                                    pick(about.sequence(), positive()),
+                                    values.pick(about.sequence(), values.positive()),
                                     incarnation(),
                                     anyId()));
             case 1 -> GossipUpdate.node(about, state(), incarnation());
-            case 2 -> GossipUpdate.node(record(about), state(), incarnation());
-            case 3 -> GossipUpdate.rollCall(new GossipUpdate.RollCall(anyId(), (int) number()));
+            case 2 ->
+                    GossipUpdate.node(
+                            record(about, values.pick(identity, invented)), state(), incarnation());
+            case 3 ->
+                    GossipUpdate.rollCall(
+                            new GossipUpdate.RollCall(anyId(), (int) values.number()));
             case 4 -> offer();
             default -> GossipUpdate.page(page(about));
         };
     }
 
-    /// A record of this member or of an invented node, which may copy parts of the victim's.
-    private NodeRecord record(NodeRecord victim) {
+    /// A record that may copy parts of the victim's.
+    public NodeRecord record(NodeRecord victim, Identity signer) {
         List<Claim> claims = new ArrayList<>(List.of(Nodes.claim("10.100.77.0/26", lamport())));
         victim.content().claims().forEach(it -> claims.add(new Claim(it.prefix(), lamport())));
         NodeContent content =
                 new NodeContent(
-                        random.nextInt(20) == 0 ? Long.MAX_VALUE : own.sequence() + sent,
-                        number(),
-                        pick(victim.name(), "x".repeat(NodeContent.MAX_NAME_LENGTH)),
-                        pick(own, victim).content().wireguardKey(),
-                        pick(
+                        random.nextInt(20) == 0 ? Long.MAX_VALUE : own.sequence() + ++signed,
+                        values.number(),
+                        values.pick(victim.name(), "x".repeat(NodeContent.MAX_NAME_LENGTH)),
+                        values.pick(own, victim).content().wireguardKey(),
+                        values.pick(
                                 victim.content().endpoints(),
                                 List.of(HostPort.parse("192.0.2.255:65535", 1))),
-                        pick(1, 65535),
+                        values.pick(1, 65535),
                         claims,
-                        pick(own.content().epochs(), List.of(0, -1, Integer.MAX_VALUE, 1)));
+                        values.pick(own.content().epochs(), List.of(0, -1, Integer.MAX_VALUE, 1)));
         return NodeRecord.sign(
-                content.withRelays(List.of(anyId())), pick(identity, invented), cluster);
+                content.withRelays(List.of(values.pick(victim.id(), identity.id(), invented.id()))),
+                signer,
+                cluster);
     }
 
     private NamePage page(NodeRecord victim) {
         var name =
                 new NamedAddress(
-                        victim.name(), IpAddress.parse(pick("10.100.77.1", "255.255.255.255")));
+                        victim.name(),
+                        IpAddress.parse(values.pick("10.100.77.1", "255.255.255.255")));
         return NamePage.sign(
-                pick(0, NamePage.MAX_PAGES - 1), positive(), List.of(name), identity, cluster);
+                values.pick(0, NamePage.MAX_PAGES - 1),
+                values.positive(),
+                List.of(name),
+                identity,
+                cluster);
     }
 
     private byte[] offer() {
-        WireWriter body = new WireWriter().put(anyId()).u8(pick(0, 31, 255)).varint(positive());
+        WireWriter body =
+                new WireWriter().put(anyId()).u8(values.pick(0, 31, 255)).varint(values.positive());
         return new WireWriter().field(GossipLayout.UPDATE_OFFER, body.toBytes()).toBytes();
     }
 
     private GossipDatagram.Bucket bucket() {
-        NodeRecord about = pick(members);
+        NodeRecord about = values.pick(members);
         var entry =
                 new GossipDatagram.Entry(
                         about.id(),
-                        pick(about.sequence(), number()),
-                        (int) number(),
+                        values.pick(about.sequence(), values.number()),
+                        (int) values.number(),
                         state(),
                         incarnation());
         return new GossipDatagram.Bucket(random.nextInt(GossipLayout.BUCKETS), List.of(entry));
     }
 
     private NetworkEntry network() {
-        long version = pick(number(), Long.MAX_VALUE, now.toEpochMilli() + (1000L << 32));
+        long version =
+                values.pick(values.number(), Long.MAX_VALUE, now.toEpochMilli() + (1000L << 32));
         return switch (random.nextInt(3)) {
             case 0 ->
                     new NetworkEntry.Definition(
-                            pick(NETWORKS),
+                            values.pick(NETWORKS),
                             version,
-                            pick(1, NetworkEntry.SUBNETS),
+                            values.pick(1, NetworkEntry.SUBNETS),
                             random.nextBoolean());
-            case 1 -> new NetworkEntry.Tombstone(pick(NETWORKS), version);
+            case 1 -> new NetworkEntry.Tombstone(values.pick(NETWORKS), version);
             default -> new NetworkEntry.Reservation(anyId(), version, -1);
         };
     }
 
     private WireWriter digest(int buckets) {
         return GossipDatagram.digest(
-                Stream.generate(this::number).limit(buckets).mapToInt(Long::intValue).toArray());
+                Stream.generate(values::number).limit(buckets).mapToInt(Long::intValue).toArray());
     }
 
     private NodeId anyId() {
-        return pick(pick(members).id(), pick(identity.id(), invented.id()));
+        return values.pick(values.pick(members).id(), values.pick(identity.id(), invented.id()));
     }
 
     private MemberState state() {
-        return pick(MemberState.values());
+        return values.pick(MemberState.values());
     }
 
     private int incarnation() {
-        return pick(
+        return values.pick(
                 0,
                 1,
                 GossipLayout.HIGH_INCARNATION,
@@ -203,24 +225,7 @@ public final class ExtremeGossip {
     }
 
     private long lamport() {
-        return pick(
+        return values.pick(
                 1L, now.getEpochSecond() + (1L << 32), Claim.MAX_LAMPORT - 1, Claim.MAX_LAMPORT);
-    }
-
-    private long positive() {
-        return pick(1L, 1L << random.nextInt(63), Long.MAX_VALUE - 1, Long.MAX_VALUE);
-    }
-
-    private long number() {
-        return pick(0L, -1L, Long.MIN_VALUE, positive());
-    }
-
-    private <T> T pick(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
-    }
-
-    @SafeVarargs
-    private <T> T pick(T... choices) {
-        return choices[random.nextInt(choices.length)];
     }
 }

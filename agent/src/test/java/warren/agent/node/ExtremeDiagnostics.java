@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.host.AgentSocket;
+import warren.agent.host.DiagnosticDatagram;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.ExtremeValues;
+import warren.control.ContainerRule;
+import warren.control.ContainerStatus;
+import warren.control.Explanation;
+import warren.control.MatrixRequest;
+import warren.control.MemberQuestion;
+import warren.control.MemberQuestion.Ask;
+import warren.control.Message;
+import warren.control.PathSide;
+import warren.control.PingReport;
+import warren.control.WhyRequest;
+import warren.control.api.Routes;
+import warren.control.api.RowDetail;
+import warren.control.api.StepDetail;
+import warren.net.IpAddress;
+
+/// A malicious member's diagnostic requests to one victim, and its responses to all nodes.
+final class ExtremeDiagnostics {
+    private final AgentSocket socket;
+    private final Agents.Agent victim;
+    private final IpAddress address;
+    private final List<String> ids = new ArrayList<>();
+    private final List<String> texts =
+            new ArrayList<>(
+                    List.of(
+                            "",
+                            ",",
+                            "x".repeat(2000),
+                            "%s{0}\0\n",
+                            "::",
+                            "255.255.255.255",
+                            "a:99999999999",
+                            "firewall"));
+    private final ExtremeValues values;
+    private final MessageKinds kinds;
+    private final Set<Ask> answered = EnumSet.noneOf(Ask.class);
+    private final Map<Long, Ask> asked = new HashMap<>();
+
+    ExtremeDiagnostics(
+            AgentSocket socket,
+            Agents agents,
+            Agents.Agent victim,
+            ExtremeValues values,
+            MessageKinds kinds)
+            throws IOException {
+        this.socket = socket;
+        this.victim = victim;
+        this.address = victim.nodeAddress();
+        this.values = values;
+        this.kinds = kinds;
+        for (Agents.Agent agent : agents.all()) {
+            ids.add(agent.saved().own().id().toString());
+            texts.addAll(List.of(agent.name(), agent.container().toString(), ids.getLast()));
+        }
+        kinds.expect(Ask.class);
+        socket.subscribe(this::receive);
+    }
+
+    /// Sends one request that the victim must answer, and one with arbitrary arguments.
+    void ask(Ask ask) {
+        String target = victim.container() + (ask == Ask.ACCESS ? " :65535/udp" : "");
+        send(MemberQuestion.about(ask, ask == Ask.WHY ? "" : ids.getLast(), target));
+        send(
+                new MemberQuestion(
+                        ask,
+                        values.pick(values.pick(ids), text()),
+                        values.pick(null, target, text()),
+                        values.pick(null, null, text())));
+    }
+
+    private void send(MemberQuestion request) {
+        long number = Long.MAX_VALUE - asked.size();
+        asked.put(number, request.ask());
+        socket.send(address, DiagnosticDatagram.request(number, request.json()));
+    }
+
+    /// Runs the commands for which the victim asks the node of this container.
+    void runCommands(MemoryContainer container) throws IOException {
+        Daemon api = victim.daemon();
+        api.call(Routes.DOCTOR);
+        api.call(Routes.RULES);
+        api.call(Routes.MATRIX, new MatrixRequest(ids, ids));
+        api.call(Routes.WHY, new WhyRequest(null, container.agent().name()));
+        api.call(Routes.WHY, new WhyRequest(null, container.name() + ":1"));
+        api.call(Routes.WHY, new WhyRequest(container.name(), victim.name()));
+    }
+
+    /// The kinds of requests that have not received an extreme response.
+    Set<Ask> unanswered() {
+        return EnumSet.complementOf(EnumSet.copyOf(answered));
+    }
+
+    private void receive(IpAddress from, byte[] datagram) {
+        if (DiagnosticDatagram.isResponse(datagram)) {
+            Ask ask = asked.get(DiagnosticDatagram.number(datagram));
+            if (ask != null) {
+                kinds.handled(ask);
+            }
+        } else if (DiagnosticDatagram.isRequest(datagram)) {
+            byte[] json = DiagnosticDatagram.json(datagram);
+            var ask = assertDoesNotThrow(() -> Message.read(MemberQuestion.class, json)).ask();
+            answered.add(ask);
+            socket.send(
+                    from,
+                    DiagnosticDatagram.response(
+                            DiagnosticDatagram.number(datagram), response(ask)));
+        }
+    }
+
+    private byte[] response(Ask ask) {
+        return switch (ask) {
+            case ECHO -> record(ContainerStatus.class).json();
+            case SIDE -> record(PathSide.class).json();
+            case WHY -> record(Explanation.class).json();
+            case PING -> record(PingReport.class).json();
+            case KNOCK, ACCESS -> record(StepDetail.class).json();
+            case PATHS -> record(RowDetail.class).json();
+            case RULES -> Message.json(List.of(record(ContainerRule.class)));
+        };
+    }
+
+    private <T> T record(Class<T> type) {
+        RecordComponent[] parts = type.getRecordComponents();
+        Class<?>[] types = Stream.of(parts).map(RecordComponent::getType).toArray(Class<?>[]::new);
+        Object[] arguments = Stream.of(parts).map(this::component).toArray();
+        return assertDoesNotThrow(() -> type.getConstructor(types).newInstance(arguments));
+    }
+
+    private @Nullable Object component(RecordComponent part) {
+        if (part.getAnnotatedType().isAnnotationPresent(Nullable.class)
+                && values.random().nextBoolean()) {
+            return null;
+        }
+        if (part.getGenericType() instanceof ParameterizedType list) {
+            var element = (Class<?>) list.getActualTypeArguments()[0];
+            return Stream.generate(() -> value(element)).limit(values.pick(0, 1, 10)).toList();
+        }
+        return part.getName().equals("code") && values.random().nextBoolean()
+                ? values.pick(ProblemCode.values()).of("cause", "remedy").code()
+                : value(part.getType());
+    }
+
+    private Object value(Class<?> type) {
+        return switch (type.getSimpleName()) {
+            case "String" -> text();
+            case "long", "Long" -> values.number();
+            case "int", "Integer" -> values.integer();
+            case "boolean", "Boolean" -> values.random().nextBoolean();
+            default -> type.isEnum() ? values.pick(type.getEnumConstants()) : record(type);
+        };
+    }
+
+    private String text() {
+        return values.pick(texts);
+    }
+}
