@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
-import warren.net.limit.ConnectionThreads;
+import warren.net.limit.ConnectionLimit;
 import warren.net.limit.PendingConnections;
 
 /// Serves HTTP/1.1 to a limited number of clients, of which a new one displaces an old one.
@@ -27,14 +27,16 @@ public final class BoundedConnections implements ServerConnectionSelector {
     private static final IpAddress LOCAL = IpAddress.v4(0);
 
     private final ServerConnectionSelector http;
-    private final ConnectionThreads threads;
+
+    /// Each connection has a thread, and interrupting that thread closes the socket.
+    private final ConnectionLimit<Thread> threads;
 
     private BoundedConnections(Http1Config protocol, int capacity, Predicate<Thread> keep) {
         this.http = Http1ConnectionSelector.builder().config(protocol).build();
-        this.threads = new ConnectionThreads(capacity, keep);
+        this.threads = new ConnectionLimit<>(capacity, keep, Thread::interrupt);
     }
 
-    /// @param keep see [ConnectionThreads]
+    /// @param keep see [ConnectionLimit]
     public static WebServerConfig.Builder server(
             Http1Config protocol, int capacity, Predicate<Thread> keep) {
         return WebServer.builder()
@@ -79,7 +81,7 @@ public final class BoundedConnections implements ServerConnectionSelector {
 
         @Override
         public void handle(Limit limit) throws InterruptedException {
-            threads.serve(source, () -> connection.handle(limit));
+            threads.serve(Thread.currentThread(), source, () -> connection.handle(limit));
         }
 
         @Override

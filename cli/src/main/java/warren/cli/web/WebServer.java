@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import warren.control.NodeStatus;
 import warren.control.api.AgentClient;
 import warren.net.IpPrefix;
-import warren.net.limit.ConnectionThreads;
+import warren.net.limit.ConnectionLimit;
 
 /// Serves the page on loopback to clients that know its random key. The key is the first path
 /// segment, because a cookie would also be sent to other ports of this host.
@@ -40,7 +40,9 @@ public final class WebServer implements AutoCloseable {
 
     private static final IpPrefix CLIENTS = IpPrefix.parse(ADDRESS + "/32");
 
-    private final ConnectionThreads requests = new ConnectionThreads(MAX_REQUESTS, _ -> false);
+    /// Each connection has a thread, and interrupting that thread closes the socket.
+    private final ConnectionLimit<Thread> requests =
+            new ConnectionLimit<>(MAX_REQUESTS, _ -> false, Thread::interrupt);
     private final HttpServer server;
     private final WebRoutes routes;
     private final String prefix;
@@ -79,7 +81,7 @@ public final class WebServer implements AutoCloseable {
 
     /// Reads and answers a request, which may displace the oldest unfinished request.
     private void serve(Runnable request) {
-        requests.serve(CLIENTS, request::run);
+        requests.serve(Thread.currentThread(), CLIENTS, request::run);
     }
 
     private void handle(HttpExchange exchange) throws IOException {
