@@ -9,6 +9,7 @@ import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
 import warren.linux.libc.FileCalls;
 import warren.linux.libc.Outcome;
+import warren.linux.libc.ProcessCalls;
 import warren.linux.libc.SocketCalls;
 
 /// A TUN interface that this process created. It exists as long as one of its descriptors is open.
@@ -21,6 +22,7 @@ import warren.linux.libc.SocketCalls;
 public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
     // <linux/if_tun.h>
     private static final long TUNSETIFF = 0x4004_54caL;
+    private static final long TUNSETOWNER = 0x4004_54ccL;
     private static final long TUNGETIFF = 0x8004_54d2L;
     private static final int IFF_TUN = 0x0001;
     private static final int IFF_NO_PI = 0x1000;
@@ -103,6 +105,11 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
         Fd control = controlSocket();
         try {
             String made = attach(opened, name, flags | IFF_TUN_EXCL);
+            // Many kernels let any user attach a queue to an interface that has no owner.
+            int owned =
+                    FileCalls.ioctl(
+                            opened.getFirst().number(), TUNSETOWNER, ProcessCalls.geteuid());
+            Outcome.check(owned, "ioctl TUNSETOWNER", made);
             int index = index(made, control);
             if (!attachReader(opened, made, flags, index, control)) {
                 return new Tun(opened.getFirst(), control, header);
