@@ -38,7 +38,7 @@ final class ArchitectureTest {
     /// describes the packages.
     private static final String PACKAGES =
             """
-            tunnel may use device uapi cipher relay files
+            tunnel may use device uapi cipher relay files confine
             tunnel.device may use packet uapi files
             tunnel.confine may use files
             tunnel.relay may use uapi files

@@ -79,6 +79,7 @@ final class ConfinementTest {
     void processesWithoutPrivilegesCarryTraffic() {
         entry.machine().export("WARREN_TOKEN", "a-credential");
         entry.machine().export("CLOUD_PASSWORD", "a-credential");
+        entry.machine().export("WARREN_QUEUES", "2");
         entry.configure("websocket = 443");
         entry.initEntryPoint(443);
         blocked.joinByInvitation(entry);
@@ -92,6 +93,9 @@ final class ConfinementTest {
 
         assertConfined();
         assertTrue(entry.machine().sh("wg show wg0").contains("latest handshake"));
+        assertTrue(
+                entry.machine().sh("ip -details link show wg0").contains(" user root"),
+                "other users cannot attach a queue");
         String holders =
                 "for pid in $(pgrep -x java); do grep -l a-credential /proc/$pid/environ || true; done";
         assertEquals(
@@ -194,6 +198,38 @@ final class ConfinementTest {
 
     @Test
     @Order(7)
+    @Tag("long")
+    void aCertificateThatOnlyRootCanReadIsServedAndRenewed() {
+        issueCertificate("first");
+        entry.configure("websocket = 443", "websocket-certificate = /etc/warren/tls.pem");
+        entry.upgrade(Dist.launcher());
+        awaitCertificate("first");
+        String process = entry.machine().sh("pgrep -f 'Main websocke[t]'");
+
+        issueCertificate("renewed");
+
+        awaitCertificate("renewed");
+        assertEquals(process, entry.machine().sh("pgrep -f 'Main websocke[t]'"));
+    }
+
+    private static void issueCertificate(String name) {
+        entry.machine()
+                .sh(
+                        """
+                umask 077; cd /etc/warren
+                openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=%s -keyout key -out certificate
+                cat certificate key >next; mv next tls.pem
+                """
+                                .formatted(name));
+    }
+
+    private static void awaitCertificate(String name) {
+        String served = "openssl s_client -connect 127.0.0.1:443 | grep 'subject=.*" + name + "'";
+        entry.await("it serves " + name, _ -> entry.machine().succeeds("sh", "-c", served));
+    }
+
+    @Test
+    @Order(8)
     void teardownRemovesTheSocketsThatTheTunnelsCannot() {
         entry.stopAgent("TERM");
         entry.machine()

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import warren.tunnel.files.SettingsWatch;
+import warren.tunnel.files.StandbyFiles;
 
 /// Lets a new tunnel or relay start its JVM while the old one still carries traffic.
 ///
@@ -28,7 +28,7 @@ public record Standby(Path file) {
 
     /// @param directory one that both processes can write
     public static Standby in(Path directory) {
-        return new Standby(directory.resolve(SettingsWatch.STANDBY_PREFIX + UUID.randomUUID()));
+        return new Standby(directory.resolve(StandbyFiles.PREFIX + UUID.randomUUID()));
     }
 
     /// To add to the new process's environment.
@@ -55,7 +55,7 @@ public record Standby(Path file) {
     void await(Condition isFree) throws IOException {
         Files.write(file, new byte[0]);
         try {
-            await(() -> !isWaiting(), SettingsWatch.STANDBY_TIMEOUT, "the agent did not hand over");
+            await(() -> !isWaiting(), StandbyFiles.TIMEOUT, "the agent did not hand over");
         } finally {
             release();
         }

@@ -31,8 +31,10 @@ public record ByteCounts(long received, long sent) {
         return ZERO;
     }
 
+    /// Wraps around instead of turning negative, because a compromised tunnel can report any count.
     public ByteCounts plus(ByteCounts other) {
-        return new ByteCounts(received + other.received, sent + other.sent);
+        return new ByteCounts(
+                (received + other.received) & Long.MAX_VALUE, (sent + other.sent) & Long.MAX_VALUE);
     }
 
     /// The increase since an earlier reading. A decrease means that the counters restarted at zero.

@@ -192,8 +192,9 @@ public final class UserspaceTunnel implements Tunnel {
         try {
             remove();
             start();
+            // A compromised tunnel could ask for this restart, so it must not choose the mark.
             DeviceTransfer.restore(
-                    new DeviceState(state.privateKey(), port, state.fwmark(), state.peers()), this);
+                    new DeviceState(state.privateKey(), port, 0, state.peers()), this);
         } finally {
             state.destroy();
         }

@@ -12,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.FakeKernel;
@@ -73,6 +74,7 @@ public final class FakeTunnel implements Tunnel {
     private @Nullable PrivateKey privateKey;
     private @Nullable PublicKey publicKey;
     private @Nullable IOException refusal;
+    private UnaryOperator<PeerState> report = UnaryOperator.identity();
     private int listenPort;
     private String name = "wg0";
     private boolean running;
@@ -193,7 +195,12 @@ public final class FakeTunnel implements Tunnel {
             keyCopies.add(copy);
         }
         return new DeviceState(
-                copy, listenPort, 0, peers.values().stream().map(Peer::state).toList());
+                copy, listenPort, 0, peers.values().stream().map(Peer::state).map(report).toList());
+    }
+
+    /// Changes what [#state] says about each peer, as a compromised process could.
+    public void falsifyReports(UnaryOperator<PeerState> falsify) {
+        report = falsify;
     }
 
     @Override

@@ -15,6 +15,8 @@ public final class PrivilegeCalls {
     public static final int PR_SET_DUMPABLE = 4;
     public static final int PR_SET_NO_NEW_PRIVS = 38;
 
+    private static final int RLIMIT_FSIZE = 1;
+
     // <linux/seccomp.h>
     private static final int SECCOMP_SET_MODE_FILTER = 1;
 
@@ -38,6 +40,14 @@ public final class PrivilegeCalls {
     /// `setresuid(2)`: sets the real, effective and saved user.
     public static int setresuid(int uid) {
         return setresuid.once(uid, uid, uid);
+    }
+
+    /// `setrlimit(2)`: sets both limits on the size to which this process can grow a file.
+    public static int limitFileSize(long bytes) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment limits = arena.allocateFrom(ValueLayout.JAVA_LONG, bytes, bytes);
+            return SystemCall.of("setrlimit").once(RLIMIT_FSIZE, limits.address());
+        }
     }
 
     /// `prctl(2)` with one argument.

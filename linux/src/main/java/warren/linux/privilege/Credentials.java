@@ -15,6 +15,9 @@ import warren.linux.libc.PrivilegeCalls;
 /// `capset(2)` changes only the calling thread, so it cannot reach the JVM's own threads. A change
 /// of user does, and the kernel clears the capabilities of each thread that stops being root.
 public final class Credentials {
+    /// Files that root has opened stay writable, and must not fill `/run` or the state's disk.
+    private static final long MAX_FILE_BYTES = 16 << 20;
+
     private Credentials() {}
 
     /// Makes `gid` the only group. Call it before [#becomeUser].
@@ -30,6 +33,7 @@ public final class Credentials {
     public static void becomeUser(int uid) throws IOException {
         Outcome.check(PrivilegeCalls.setresuid(uid), "setresuid", uid);
         Outcome.check(PrivilegeCalls.prctl(PrivilegeCalls.PR_SET_DUMPABLE, 0), "PR_SET_DUMPABLE");
+        int _ = PrivilegeCalls.limitFileSize(MAX_FILE_BYTES); // fails only if the limit is lower
         String status = Files.readString(Path.of("/proc/self/status"), ISO_8859_1);
         if (!status.contains("CapPrm:\t0000000000000000")) {
             throw new IOException("the kernel did not clear the capabilities");

@@ -35,6 +35,8 @@ public final class SyscallFilter {
     private static final int SECCOMP_FILTER_FLAG_SPEC_ALLOW = 4;
 
     private static final int X32_SYSCALL_BIT = 0x4000_0000;
+    private static final int TUNSETPERSIST = 0x4004_54cb;
+    private static final int TUNSETOWNER = 0x4004_54cc;
     private static final int AF_UNIX = 1;
     private static final int SOCK_STREAM = 1;
     private static final int SOCK_TYPE_MASK = 0xf;
@@ -43,14 +45,21 @@ public final class SyscallFilter {
     private static final int IO_URING_SETUP = 425;
 
     /// An architecture's `AUDIT_ARCH` value and its system call numbers.
-    private record Abi(int audit, int socket, int socketpair, int execve, int execveat) {}
+    private record Abi(
+            int audit,
+            int socket,
+            int socketpair,
+            int execve,
+            int execveat,
+            int fallocate,
+            int ioctl) {}
 
     private static final Map<String, Abi> ABIS =
             Map.of(
                     "amd64",
-                    new Abi(0xc000_003e, 41, 53, 59, 322),
+                    new Abi(0xc000_003e, 41, 53, 59, 322, 285, 16),
                     "aarch64",
-                    new Abi(0xc000_00b7, 198, 199, 221, 281));
+                    new Abi(0xc000_00b7, 198, 199, 221, 281, 47, 29));
 
     private SyscallFilter() {}
 
@@ -82,10 +91,18 @@ public final class SyscallFilter {
             jump(JUMP_IF_AT_LEAST, X32_SYSCALL_BIT, 0, 1),
             deny,
             // Calls that are denied whatever their arguments are.
+            jump(JUMP_IF_EQUAL, abi.fallocate, 3, 0), // could exceed the limit on file sizes
             jump(JUMP_IF_EQUAL, abi.execve, 2, 0),
             jump(JUMP_IF_EQUAL, abi.execveat, 1, 0),
             jump(JUMP_IF_EQUAL, IO_URING_SETUP, 0, 1),
             deny,
+            // A tunnel must not give its interface away, or make the interface outlive it.
+            jump(JUMP_IF_EQUAL, abi.ioctl, 0, 5),
+            statement(LOAD_WORD, SECOND_ARGUMENT),
+            jump(JUMP_IF_EQUAL, TUNSETPERSIST, 1, 0),
+            jump(JUMP_IF_EQUAL, TUNSETOWNER, 0, 1),
+            deny,
+            allow,
             // socket(AF_UNIX, ...)
             jump(JUMP_IF_EQUAL, abi.socket, 0, 4),
             statement(LOAD_WORD, FIRST_ARGUMENT),

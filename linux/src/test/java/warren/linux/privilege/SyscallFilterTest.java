@@ -15,7 +15,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
+import warren.linux.errno.Errno;
 import warren.linux.libc.CFunction;
+import warren.linux.libc.FileCalls;
 import warren.linux.libc.Native;
 import warren.linux.libc.Outcome;
 import warren.linux.libc.SocketCalls;
@@ -40,7 +42,15 @@ final class SyscallFilterTest {
         attempts.put("program", () -> new ProcessBuilder("true").start().waitFor());
         attempts.put("stream pair", () -> pair(SOCK_STREAM | SocketCalls.SOCK_CLOEXEC));
         attempts.put("datagram pair", () -> pair(SocketCalls.SOCK_DGRAM));
+        attempts.put("tun persist", () -> reachesKernel(0x4004_54cb));
+        attempts.put("tun owner", () -> reachesKernel(0x4004_54cc));
+        attempts.put("tun name", () -> reachesKernel(0x8004_54d2L));
         return attempts.keySet().stream().filter(it -> succeeds(attempts.get(it))).toList();
+    }
+
+    private static int reachesKernel(long request) throws IOException {
+        int result = FileCalls.ioctl(-1, request, 0);
+        return result == -Errno.EBADF ? 0 : Outcome.check(result, "ioctl");
     }
 
     private static int pair(int type) throws IOException {
@@ -79,7 +89,9 @@ final class SyscallFilterTest {
                         .start();
 
         assertEquals(
-                List.of("[datagram pair, program, stream pair, tcp, unix]", "[stream pair, tcp]"),
+                List.of(
+                        "[datagram pair, program, stream pair, tcp, tun name, tun owner, tun persist, unix]",
+                        "[stream pair, tcp, tun name]"),
                 child.inputReader(UTF_8).lines().toList());
         assertEquals(0, child.waitFor());
     }

@@ -2,6 +2,7 @@
 package warren.tunnel.confine;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -82,6 +83,8 @@ public final class Confinement {
             Files.setAttribute(directory, "unix:gid", account.gid());
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x---"));
             Credentials.becomeUser(account.uid());
+        } catch (FileSystemException e) {
+            report("runs as root, because it cannot give its group access to " + e.getMessage());
         } catch (IOException e) {
             report(
                     "keeps root's privileges, because it cannot become user %s (%s); it needs CAP_SETUID, CAP_SETGID and, in a user namespace, a mapping for that user"
@@ -89,6 +92,7 @@ public final class Confinement {
         }
     }
 
+    /// Replaces any earlier note: for a process that stays root, the filter hardly matters.
     private void report(String shortfall) {
         String text = "the " + role + " process " + shortfall;
         LOG.log(System.Logger.Level.WARNING, "{0}", text);

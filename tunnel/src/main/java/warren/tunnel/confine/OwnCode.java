@@ -62,7 +62,7 @@ final class OwnCode {
                     throw new IOException(
                             "other users have no access to "
                                     + each
-                                    + ", which its Java runtime needs; install Warren's package, or use a JDK that all users can read");
+                                    + ", which its Java runtime needs; install Warren's package, or move the JDK to a public directory such as /opt");
                 }
             }
         }

@@ -87,7 +87,7 @@ final class StoredTimestamps implements TimestampSource {
         synchronized (lock) {
             PublicKey retired = owner;
             use(key);
-            if (retired == null || retired.equals(key)) {
+            if (retired == null || Objects.equals(retired, key)) {
                 return;
             }
             if (openFile != null) {
@@ -166,7 +166,9 @@ final class StoredTimestamps implements TimestampSource {
     /// Called under the lock.
     private boolean write(Path file, Tai64n bound) {
         try {
-            ServiceFiles.createDirectory(directory);
+            if (!Files.isDirectory(directory)) {
+                ServiceFiles.createDirectory(directory);
+            }
             Path temporary = Files.createTempFile(directory, ".handshake", "");
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 store(channel, bound);

@@ -13,38 +13,22 @@ import java.nio.file.Path;
 import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.LongSupplier;
 import warren.linux.privilege.PinnedFile;
 
 /// Follows the settings file of the relay or the WebSocket process, also after the process has
 /// given up root. The agent replaces the file by renaming, and removes it to stop the process.
 /// Used by one thread at a time.
-///
-/// After a rollback, the process meets an agent of version 0.2.0 or earlier. That agent writes
-/// files that only root can read, and its systemd unit may not signal other users' processes. So
-/// the process keeps its settings if it cannot read the new ones, and notices by itself when the
-/// agent releases its replacement; see [warren.tunnel.Standby].
 public final class SettingsWatch implements AutoCloseable {
-    /// Starts the name of the file by which a replacement says that it is waiting.
-    public static final String STANDBY_PREFIX = ".standby-";
-
-    /// A replacement that has waited this long deletes its file itself, and exits.
-    public static final Duration STANDBY_TIMEOUT = Duration.ofMinutes(1);
 
     private static final int MAX_BYTES = 4 << 20;
 
     private final WatchService service;
     private final PinnedFile directory;
     private final Path file;
-    private final LongSupplier nanoTime;
-    private final Map<String, Long> waitingSinceNanos = new HashMap<>();
+    private final StandbyFiles standbys = new StandbyFiles();
     private String text;
 
-    SettingsWatch(Path directory, String name, LongSupplier nanoTime) throws IOException {
-        this.nanoTime = nanoTime;
+    private SettingsWatch(Path directory, String name) throws IOException {
         this.file = directory.resolve(name);
         this.service = directory.getFileSystem().newWatchService();
         try {
@@ -59,7 +43,7 @@ public final class SettingsWatch implements AutoCloseable {
 
     /// @throws java.nio.file.NoSuchFileException if the file is missing
     public static SettingsWatch open(Path directory, String name) throws IOException {
-        return new SettingsWatch(directory, name, System::nanoTime);
+        return new SettingsWatch(directory, name);
     }
 
     public Path file() {
@@ -80,7 +64,10 @@ public final class SettingsWatch implements AutoCloseable {
         while (text.equals(before)) {
             WatchKey key = service.take();
             for (WatchEvent<?> event : key.pollEvents()) {
-                if (releasesReplacement(event)) {
+                String name = String.valueOf(event.context());
+                if (event.kind().equals(ENTRY_CREATE)) {
+                    standbys.created(name, System.nanoTime());
+                } else if (standbys.deletionReleases(name, System.nanoTime())) {
                     return false;
                 }
             }
@@ -88,21 +75,11 @@ public final class SettingsWatch implements AutoCloseable {
             try {
                 text = read(directory.path().resolve(file.getFileName()));
             } catch (AccessDeniedException _) {
-                // An earlier release wrote the file.
+                // After a rollback, an agent of version 0.2.0 or earlier writes files that only
+                // root can read. That agent is about to replace this process.
             }
         }
         return true;
-    }
-
-    private boolean releasesReplacement(WatchEvent<?> event) {
-        String name = String.valueOf(event.context());
-        if (name.startsWith(STANDBY_PREFIX) && event.kind().equals(ENTRY_CREATE)) {
-            waitingSinceNanos.put(name, nanoTime.getAsLong());
-            return false;
-        }
-        // The agent releases a replacement within seconds, so a late deletion is the timeout.
-        Long since = waitingSinceNanos.remove(name);
-        return since != null && nanoTime.getAsLong() - since < STANDBY_TIMEOUT.toNanos() / 2;
     }
 
     private static String read(Path path) throws IOException {

@@ -116,6 +116,7 @@ public final class UapiSocket implements AutoCloseable {
 
     private static boolean answers(Path path) throws IOException {
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            probe.configureBlocking(false); // a full backlog must not block
             return probe.connect(UnixDomainSocketAddress.of(path));
         } catch (ConnectException _) { // refused: no process listens there any more
             return false;

@@ -124,6 +124,9 @@ final class UapiStateCodec {
                 throw new UapiException(operation, (int) errno);
             }
             endPeer();
+            if (peers.stream().map(PeerState::publicKey).distinct().count() != peers.size()) {
+                throw new IOException("UAPI " + operation + ": the answer has a peer twice");
+            }
             previous.retain(peers);
             return new DeviceState(privateKey, listenPort, fwmark, peers);
         }

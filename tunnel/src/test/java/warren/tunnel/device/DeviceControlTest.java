@@ -2,27 +2,34 @@
 package warren.tunnel.device;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
+import java.net.DatagramSocket;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.linux.EventFd;
 import warren.linux.Poll;
+import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
 import warren.linux.testing.PrivateNetwork;
 import warren.linux.tun.Tun;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PublicKey;
+import warren.tunnel.uapi.UapiLine;
 import warren.wireguard.Device;
 import warren.wireguard.JceAead;
 import warren.wireguard.Peer;
@@ -77,8 +84,41 @@ class DeviceControlTest {
         }
     }
 
-    /// Samples the state whenever the control reads its clock, as it does just before `Device.up`.
+    @Test
+    void nothingIsReceivedBeforeRootIsDroppedAndThePortThenStays() throws Exception {
+        List<State> atDrop = new ArrayList<>();
+        try (PrivateNetwork network = PrivateNetwork.create("wtn-control");
+                DatagramSocket taken = network.call(() -> new DatagramSocket(1000))) {
+            List<UapiLine> takenPort = List.of(new UapiLine.SetListenPort(taken.getLocalPort()));
+            BiConsumer<Device, DeviceControl> steps =
+                    (device, control) -> {
+                        assertEquals(Errno.EADDRINUSE, control.apply(takenPort));
+                        assertFalse(device.isUp());
+
+                        assertEquals(0, control.apply(List.of(new UapiLine.SetListenPort(1001))));
+                        assertTrue(device.isUp());
+
+                        assertEquals(Errno.EADDRINUSE, control.apply(takenPort));
+                        assertEquals(
+                                Errno.EPERM,
+                                control.apply(List.of(new UapiLine.SetListenPort(1002))));
+                        assertEquals(
+                                Errno.EPERM, control.apply(List.of(new UapiLine.SetFwmark(1))));
+                        assertEquals(1001, control.state().listenPort());
+                    };
+            var _ = network.call(() -> statesWhileComingUp(steps, atDrop::add));
+        }
+        assertEquals(List.of(new State(false, false, false)), atDrop);
+    }
+
     private List<State> statesWhileComingUp(BiConsumer<Device, DeviceControl> onceUp)
+            throws ErrnoException {
+        return statesWhileComingUp(onceUp, null);
+    }
+
+    /// Samples the state whenever the control reads its clock, as it does just before `Device.up`.
+    private List<State> statesWhileComingUp(
+            BiConsumer<Device, DeviceControl> onceUp, Consumer<State> dropRoot)
             throws ErrnoException {
         var timestamps = new StoredTimestamps(InstantSource.system(), directory);
         var device =
@@ -107,7 +147,9 @@ class DeviceControlTest {
                             inner,
                             new Sender(arena, socket, new SendErrors(), false),
                             clock,
-                            null);
+                            dropRoot == null
+                                    ? null
+                                    : () -> dropRoot.accept(State.of(device, socket)));
             tun.setUp(true);
             control.followInterface();
             onceUp.accept(device, control);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.files;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,12 +21,11 @@ import warren.tunnel.Standby;
 final class SettingsWatchTest {
     @TempDir Path directory;
     @AutoClose private SettingsWatch watch;
-    private long nowNanos;
 
     @BeforeEach
     void open() throws IOException {
         ServiceFiles.replace(directory, "settings", "first");
-        watch = new SettingsWatch(directory, "settings", () -> nowNanos);
+        watch = SettingsWatch.open(directory, "settings");
     }
 
     @Test
@@ -53,23 +50,11 @@ final class SettingsWatchTest {
 
     /// If the agent has stopped, nothing would start another process.
     @Test
-    void goesOnWhenAReplacementGivesUp() throws Exception {
-        Standby standby = Standby.in(directory);
-        // Each event reads the clock once. The file changes only after both events.
-        LongSupplier clock =
-                () -> {
-                    if (nowNanos > 0) {
-                        assertDoesNotThrow(
-                                () -> ServiceFiles.replace(directory, "settings", "second"));
-                    }
-                    nowNanos += SettingsWatch.STANDBY_TIMEOUT.toNanos();
-                    return nowNanos;
-                };
-        try (SettingsWatch slow = new SettingsWatch(directory, "settings", clock)) {
-            Files.createFile(standby.file());
-            standby.release();
+    void aReplacementThatGivesUpIsNotReleased() {
+        StandbyFiles standbys = new StandbyFiles();
+        standbys.created(".standby-1", 0);
 
-            assertTrue(slow.awaitChange());
-        }
+        assertFalse(standbys.deletionReleases(".standby-1", StandbyFiles.TIMEOUT.toNanos()));
+        assertFalse(standbys.deletionReleases(".standby-from-before-the-start", 0));
     }
 }

@@ -91,4 +91,12 @@ final class HostileDeviceTest {
         assertNotNull(cache.get(PublicKey.ofHex("%064x".formatted(10))));
         assertNull(cache.get(PublicKey.ofHex("%064x".formatted(1))));
     }
+
+    /// The agent keeps peers in maps by their keys.
+    @Test
+    void aRepeatedPeerIsRefused() {
+        String response = "public_key=%064x\n".formatted(1).repeat(2) + "errno=0\n\n";
+        var in = new UapiInput(new ByteArrayInputStream(response.getBytes(UTF_8)));
+        assertThrows(IOException.class, () -> UapiStateCodec.read(in, "get", new ParsedPeers()));
+    }
 }
