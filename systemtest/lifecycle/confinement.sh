@@ -7,7 +7,7 @@
 
 scenario_confinement() {
     steps create_network install_old_package init_cluster become_entry_point join_without_udp start_all_processes \
-        upgrade_to_confined replace_frozen_relay roll_back_to_root upgrade_to_confined purge_package
+        upgrade_within_old_release upgrade_to_confined replace_frozen_relay roll_back_to_root upgrade_to_confined purge_package
 }
 
 start_all_processes() {
@@ -16,7 +16,7 @@ start_all_processes() {
     systemctl restart warren
     systemctl start docker
     await all_run_installed_build
-    fails_with "has Uid '0'" ./check-confinement
+    fails_with "has Uid '0'" ./check-confinement >/dev/null
 }
 
 # Whether each port belongs to a unit of the installed build, and no other unit is left.
@@ -33,6 +33,9 @@ install_and_await_all() {
     dpkg -i "$1"
     await all_run_installed_build
 }
+
+# Prints the number of lost pings with which to compare the later steps.
+upgrade_within_old_release() { under_ping 100 install_and_await_all next.deb; }
 
 upgrade_to_confined() {
     local role
