@@ -130,6 +130,14 @@ final class RelayMembers {
         unsaved = false;
     }
 
+    /// Writes the file again if someone has deleted it.
+    void restore() throws IOException {
+        if (!Files.exists(file)) {
+            unsaved = true;
+            save();
+        }
+    }
+
     /// Deletes the file, which stops the relay process.
     void clear() throws IOException {
         members.clear();

@@ -153,6 +153,7 @@ final class RelayRegistrar {
         if (!needed) {
             return State.UNNEEDED;
         }
+        members.restore();
         return host.relay(directory) ? State.RUNNING : State.STARTING;
     }
 

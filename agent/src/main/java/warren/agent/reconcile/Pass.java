@@ -204,6 +204,7 @@ public final class Pass {
     /// device connected, and no fast path running without a ruleset.
     List<Finding> runFull() {
         List<Finding> found = new ArrayList<>();
+        boolean failed = false;
         try {
             for (int plans = 1; !run(Scope.FULL, null, found); plans++) {
                 if (plans == MAX_PLANS) {
@@ -213,9 +214,10 @@ public final class Pass {
             }
         } catch (IOException | RuntimeException e) {
             found.add(ReconcileStatus.failure(e));
+            failed = true;
             fastPath.passFailed(map.get(), filter);
         }
-        gateway.afterPass();
+        gateway.afterPass(failed);
         containers.serveDns();
         return found;
     }

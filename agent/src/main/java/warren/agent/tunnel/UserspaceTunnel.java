@@ -56,6 +56,10 @@ public final class UserspaceTunnel implements Tunnel {
     /// The port for which the next [#ensure] starts a new process; 0 if there is none.
     private volatile int pendingPort;
 
+    /// Whether another program holds the wanted port. Passes then end before they restore routes,
+    /// so an outdated process stays, and goes on carrying traffic on its earlier port.
+    private boolean portInUse;
+
     /// @param launcher the command that runs Warren, to which a subcommand is appended
     /// @param socketDirectory where the device has its UAPI socket
     /// @param errors the file for the process's error output
@@ -158,7 +162,7 @@ public final class UserspaceTunnel implements Tunnel {
             start();
         } else if (port != 0) {
             restartOn(port);
-        } else if (replacer.prepareReplacement()) {
+        } else if (!portInUse && replacer.prepareReplacement()) {
             handOver();
         } else {
             return Found.RUNNING;
@@ -240,7 +244,12 @@ public final class UserspaceTunnel implements Tunnel {
     public void apply(DeviceConfig change) throws IOException {
         try {
             new UapiClient(socket()).set(change);
+            portInUse &= change.listenPort() == null;
         } catch (UapiException e) {
+            portInUse = e.errno() == Errno.EADDRINUSE;
+            if (portInUse && replacer.isReplacing()) {
+                replacer.cancel();
+            }
             Integer port = change.listenPort();
             if (e.errno() != Errno.EPERM || port == null) {
                 throw e;

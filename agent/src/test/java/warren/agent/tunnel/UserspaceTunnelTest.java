@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -146,6 +147,31 @@ class UserspaceTunnelTest extends TunnelContract {
             assertFalse(next.isReplacing());
         } finally {
             first.remove();
+        }
+    }
+
+    @Test
+    void anOutdatedProcessStaysWhileTheWantedPortIsInUse() throws Exception {
+        UserspaceTunnel old = ofBuild("a", script().toString());
+        UserspaceTunnel next = ofBuild("b", script().toString());
+        old.use("wagt4");
+        next.use("wagt4");
+        try (NetworkNamespace namespace = NetworkNamespace.open(namespaceFile());
+                DatagramSocket taken = namespace.run(() -> new DatagramSocket(51997))) {
+            DeviceConfig free = DeviceConfig.unchanged().withListenPort(51998);
+            old.ensure();
+            old.apply(free);
+            next.ensure();
+
+            assertThrows(
+                    IOException.class, () -> next.apply(free.withListenPort(taken.getLocalPort())));
+            next.ensure();
+            assertFalse(next.isReplacing());
+
+            next.apply(free);
+            Eventually.holds("it takes over", () -> next.ensure() == Tunnel.Found.STARTED);
+        } finally {
+            next.remove();
         }
     }
 

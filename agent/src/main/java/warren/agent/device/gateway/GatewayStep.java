@@ -49,6 +49,7 @@ public final class GatewayStep {
     final LastEndpoints endpoints;
     private final GatewayPeers peers;
     private final int port;
+    private final int tunnelPort;
     private final @Nullable Finding portConflict;
     private final Tunnel tunnel;
 
@@ -68,6 +69,7 @@ public final class GatewayStep {
         this.endpoints = new LastEndpoints(core.files().directory(), host.nanoTime());
         this.peers = new GatewayPeers(endpoints);
         this.port = ports.devicePort();
+        this.tunnelPort = core.config().tunnelPort();
         this.portConflict = ports.devicePortConflict();
         this.tunnel = host.tunnel().forDevices();
         publish(); // a request may load the ruleset before the first pass
@@ -136,8 +138,11 @@ public final class GatewayStep {
     /// Removes revoked peers even if the pass has failed before [#apply]. If a peer cannot be
     /// removed, all devices are disconnected. Also frees the node's tunnel port if the devices'
     /// interface holds that port, because the conflict makes the pass fail.
-    public void afterPass() {
+    public void afterPass(boolean failed) {
         try {
+            if (failed && holdsTunnelPort()) {
+                stop(kernel.link(NodeNetwork.DEVICE_LINK));
+            }
             if (revoking || mustYieldPort()) {
                 apply(kernel.snapshot());
             }
@@ -147,6 +152,17 @@ public final class GatewayStep {
             }
         } catch (IOException e) {
             tunnelProblem = describe(e);
+        }
+    }
+
+    /// True, for example, after the settings `port` and `device-port` were swapped.
+    private boolean holdsTunnelPort() {
+        try {
+            DeviceState state = tunnel.state();
+            state.destroy();
+            return state.listenPort() == tunnelPort;
+        } catch (IOException _) {
+            return false; // the interface is not running
         }
     }
 
