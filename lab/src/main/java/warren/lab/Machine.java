@@ -26,6 +26,7 @@ public final class Machine implements AutoCloseable {
     private static final String FIRST_PROCESS =
             """
             set -e
+            umask 022
             own() {
               mkdir -p "/run/host$1"
               mount --rbind "$1" "/run/host$1"

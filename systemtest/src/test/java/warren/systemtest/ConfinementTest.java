@@ -63,7 +63,7 @@ final class ConfinementTest {
         assertEquals(4, entry.machine().run(script).orFail().out().lines().count());
     }
 
-    private static String tunnelSocket(WarrenNode node, int port) {
+    private static String udpSocket(WarrenNode node, int port) {
         return node.machine().sh("ss -Hulne4 sport = " + port + " | grep -o 'ino:[0-9]*' | sort");
     }
 
@@ -108,10 +108,10 @@ final class ConfinementTest {
     @Test
     @Order(2)
     void theTunnelKeepsItsSocketsWhileItsInterfaceIsDown() {
-        String before = tunnelSocket(entry, 51820);
+        String before = udpSocket(entry, 51820);
         entry.machine().sh("ip link set wg0 down"); // the agent sets it up again
         blocked.awaitPing("c", AT_ENTRY);
-        assertEquals(before, tunnelSocket(entry, 51820));
+        assertEquals(before, udpSocket(entry, 51820));
     }
 
     @Test
@@ -138,7 +138,7 @@ final class ConfinementTest {
         blocked.configure("port = 443");
         blocked.upgrade(Dist.launcher());
 
-        blocked.await("the port is bound", _ -> !tunnelSocket(blocked, 443).isEmpty());
+        blocked.await("the port is bound", _ -> !udpSocket(blocked, 443).isEmpty());
         blocked.awaitPing("c", AT_ENTRY);
         blocked.awaitHealthy();
         assertFalse(blocked.machine().succeeds("pgrep", "-u", "0", "-f", "WireguardMain"));
@@ -230,6 +230,58 @@ final class ConfinementTest {
 
     @Test
     @Order(8)
+    @Tag("long")
+    void aRootOnlyHostsFileKeepsTheWebSocketProcessRoot() {
+        blocked.machine().sh("rm /etc/hosts; install -m 600 /dev/null /etc/hosts");
+        restartAll(Dist.launcher());
+        assertLinesMatch(
+                List.of("the websocket process runs as root.*/etc/hosts.*`kill [0-9]+`"),
+                privileges(blocked));
+        blocked.machine().sh("chmod 644 /etc/hosts");
+    }
+
+    /// The agent's own test of the entry point passes, because the agent is root.
+    @Test
+    @Order(9)
+    @Tag("long")
+    void statusNamesAFailureThatAffectsOnlyUsersOtherThanRoot() {
+        blocked.machine()
+                .sh(
+                        """
+                nft 'table inet owner { chain outbound { type filter hook output priority 0; tcp dport 443 meta skuid != 0 reject with tcp reset; }; }'
+                pkill -f 'Main websocke[t]'
+                """);
+        blocked.awaitProblem("the WebSocket process, which is not root, cannot");
+
+        blocked.machine().sh("nft delete table inet owner");
+        blocked.awaitPing("c", AT_ENTRY);
+        blocked.awaitHealthy();
+    }
+
+    @Test
+    @Order(10)
+    @Tag("long")
+    void theRelayReturnsAfterItsDirectoryIsDeleted() {
+        String before = udpSocket(entry, 51822);
+        entry.machine().sh("mv /run/warren/relay /run/deleted; rm -r /run/deleted");
+        entry.await(
+                "a new relay runs", _ -> !List.of("", before).contains(udpSocket(entry, 51822)));
+    }
+
+    @Test
+    @Order(11)
+    @Tag("long")
+    void theTwoTunnelsCanSwapTheirPorts() {
+        entry.configure("port = 51823", "device-port = 51820");
+        entry.upgrade(Dist.launcher());
+        String ports = "wg show all listen-port | sort | xargs";
+        entry.await(
+                "the ports are swapped",
+                _ -> entry.machine().sh(ports).equals("wg0 51823 wrdev 51820\n"));
+    }
+
+    @Test
+    @Order(12)
     void teardownRemovesTheSocketsThatTheTunnelsCannot() {
         entry.stopAgent("TERM");
         entry.machine()

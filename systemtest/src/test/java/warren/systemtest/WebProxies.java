@@ -151,5 +151,6 @@ public final class WebProxies {
     static void trust(Machine client, Machine server) {
         client.sh("rm -rf /etc/ssl; mkdir -p /etc/ssl/certs");
         client.write("/etc/ssl/certs/ca-certificates.crt", server.sh("cat " + CERTIFICATE));
+        client.sh("chmod 644 /etc/ssl/certs/ca-certificates.crt"); // as distributions install it
     }
 }

@@ -17,7 +17,8 @@ import warren.net.WebSocketUrl;
 /// next connection.
 ///
 /// @param number see [Settings#entries]
-record EntryClient(long number, Supplier<Settings> settings, LoopbackPort port)
+record EntryClient(
+        long number, Supplier<Settings> settings, LoopbackPort port, DialFailures failures)
         implements Runnable {
     private static final Logger LOG = System.getLogger(EntryClient.class.getName());
 
@@ -44,6 +45,7 @@ record EntryClient(long number, Supplier<Settings> settings, LoopbackPort port)
                 Thread.sleep(ThreadLocalRandom.current().nextLong(pauseMillis / 2, pauseMillis));
             }
         } catch (InterruptedException _) {
+            failures.set(number, null);
             Thread.currentThread().interrupt();
         }
     }
@@ -54,6 +56,7 @@ record EntryClient(long number, Supplier<Settings> settings, LoopbackPort port)
         try {
             Dialer.Dialed dialed = new Dialer(now.proxies()).dial(url);
             opened = true;
+            failures.set(number, null);
             try (Watchdog watchdog = dialed.watchdog()) {
                 // The token differs for each entry point. Otherwise one entry point could use it to
                 // take over this node's endpoint at another entry point.
@@ -73,6 +76,7 @@ record EntryClient(long number, Supplier<Settings> settings, LoopbackPort port)
             }
         } catch (IOException e) {
             LOG.log(Level.INFO, "disconnected url={0} reason={1}", url.location(), e.getMessage());
+            failures.set(number, opened ? null : e.getMessage());
         }
         return opened;
     }

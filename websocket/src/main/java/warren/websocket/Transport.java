@@ -11,18 +11,25 @@ import org.jspecify.annotations.Nullable;
 /// The listener and the clients that the [Settings] ask for. One thread applies settings.
 final class Transport implements Closeable {
     private final LoopbackPort port;
+    private final DialFailures failures;
     private final @Nullable Listener listener;
     private final Map<Long, Thread> clients = new HashMap<>();
     private volatile Settings settings;
 
-    private Transport(LoopbackPort port, @Nullable Listener listener, Settings settings) {
+    private Transport(
+            LoopbackPort port,
+            DialFailures failures,
+            @Nullable Listener listener,
+            Settings settings) {
         this.port = port;
+        this.failures = failures;
         this.listener = listener;
         this.settings = settings;
     }
 
     /// @param onBound runs when the ports are bound, before any connection is accepted or opened
-    static Transport start(Settings settings, LoopbackPort port, Runnable onBound)
+    static Transport start(
+            Settings settings, LoopbackPort port, DialFailures failures, Runnable onBound)
             throws IOException {
         port.update(settings);
         Listener listener =
@@ -33,7 +40,7 @@ final class Transport implements Closeable {
         if (listener != null) {
             listener.start();
         }
-        Transport transport = new Transport(port, listener, settings);
+        Transport transport = new Transport(port, failures, listener, settings);
         transport.updateClients();
         return transport;
     }
@@ -70,7 +77,9 @@ final class Transport implements Closeable {
         for (long number : settings.entries().keySet()) {
             clients.computeIfAbsent(
                     number,
-                    _ -> Thread.startVirtualThread(new EntryClient(number, () -> settings, port)));
+                    _ ->
+                            Thread.startVirtualThread(
+                                    new EntryClient(number, () -> settings, port, failures)));
         }
     }
 

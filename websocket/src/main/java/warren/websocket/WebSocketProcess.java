@@ -49,7 +49,8 @@ public final class WebSocketProcess {
                 throw new IOException("another process uses " + directory);
             }
             LoopbackPort port = LoopbackPort.open(Loopback.PORT);
-            try (Transport transport = Transport.start(settings(watch), port, ready)) {
+            try (DialFailures failures = new DialFailures(directory);
+                    Transport transport = Transport.start(settings(watch), port, failures, ready)) {
                 Thread.ofPlatform()
                         .name("websocket-settings")
                         .daemon()

@@ -4,6 +4,7 @@ package warren.agent.websocket;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.member.JoinAddress;
 import warren.agent.member.Rejoiner;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Finding;
 import warren.net.WebSocketUrl;
 import warren.websocket.DialException;
+import warren.websocket.DialFailures;
 import warren.websocket.JoinStream;
 import warren.websocket.ProxySettings;
 
@@ -31,11 +34,17 @@ final class EntryTester {
     private final Host host;
     private final ProxySettings proxies;
     private final Rejoiner rejoiner;
+    private final Path directory;
     private final Set<NodeId> running = ConcurrentHashMap.newKeySet();
     private final Map<NodeId, EntryFailure> failures = new ConcurrentSkipListMap<>();
     private volatile Set<NodeId> missed = Set.of();
 
-    EntryTester(Host host, ProxySettings proxies, Rejoiner rejoiner) {
+    /// The entry points that passed their last test while the WebSocket process failed to connect.
+    private final Set<NodeId> processFailed = ConcurrentHashMap.newKeySet();
+
+    /// @param directory the WebSocket process's directory
+    EntryTester(Host host, ProxySettings proxies, Rejoiner rejoiner, Path directory) {
+        this.directory = directory;
         this.host = host;
         this.proxies = proxies;
         this.rejoiner = rejoiner;
@@ -71,11 +80,12 @@ final class EntryTester {
     }
 
     private @Nullable WebSocketUrl firstWorking(NodeRecord member, List<WebSocketUrl> urls) {
+        boolean processFailedBefore = processFailed.remove(member.id());
         Map<WebSocketUrl, IOException> reasons = new LinkedHashMap<>();
         for (WebSocketUrl url : urls) {
             try {
                 host.dial(url, proxies).close();
-                failures.remove(member.id());
+                checkProcess(member, processFailedBefore);
                 return url;
             } catch (JoinStream.AgentStoppedException _) { // reported like any stopped agent
                 failures.remove(member.id());
@@ -92,9 +102,29 @@ final class EntryTester {
         return null;
     }
 
+    /// Reports the process's failure only at the second passed test in a row, because the process
+    /// needs a moment to notice that an entry point is back.
+    private void checkProcess(NodeRecord member, boolean failedBefore) {
+        String reason = DialFailures.read(directory, member.id().low());
+        if (reason != null) {
+            processFailed.add(member.id());
+        }
+        if (reason == null || !failedBefore) {
+            failures.remove(member.id());
+            return;
+        }
+        Finding finding =
+                ProblemCode.WEBSOCKET_UNREACHABLE.of(
+                        "the agent can connect to the entry point %s, but the WebSocket process, which is not root, cannot (%s)"
+                                .formatted(member.name(), reason),
+                        "check for firewall rules that match the user, and that all users can read the CA certificates and resolve the name through DNS or /etc/hosts");
+        failures.put(member.id(), new EntryFailure(member.id(), false, finding));
+    }
+
     /// Reports the failures of these entry points, and forgets all others.
     void report(Set<NodeId> entryPoints) {
         missed = entryPoints;
+        processFailed.retainAll(entryPoints);
         failures.keySet().retainAll(entryPoints);
     }
 

@@ -71,7 +71,7 @@ public final class WebSocketService implements WebSockets, Feature {
         this.proxies = EntryDialing.proxies(config);
         this.own = new OwnEntryPoint(config, core.files().directory(), gossip);
         this.urls = new EntryUrls(core.files().directory());
-        this.tester = new EntryTester(host, proxies, core.rejoiner());
+        this.tester = new EntryTester(host, proxies, core.rejoiner(), directory(config));
     }
 
     @Override

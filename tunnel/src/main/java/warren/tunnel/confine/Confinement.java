@@ -55,7 +55,7 @@ public final class Confinement {
         }
         Role role = Role.valueOf(name);
         try {
-            OwnCode.keepReachable();
+            NeededFiles.keepReachable(role);
             return new Confinement(role, Path.of(directory), Account.of(role), "");
         } catch (IOException e) {
             return new Confinement(role, Path.of(directory), null, String.valueOf(e.getMessage()));

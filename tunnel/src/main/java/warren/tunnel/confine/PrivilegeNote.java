@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import warren.linux.Processes;
 import warren.tunnel.files.ServiceFiles;
@@ -34,8 +35,12 @@ public final class PrivilegeNote {
         List<String> notes = new ArrayList<>();
         for (Role role : Role.values()) {
             Path file = runDirectory.resolve(role.toString()).resolve(FILE);
-            if (Files.exists(file) && Processes.lockHolder(file).isPresent()) {
-                notes.add(Files.readString(file));
+            Optional<ProcessHandle> process =
+                    Files.exists(file) ? Processes.lockHolder(file) : Optional.empty();
+            if (process.isPresent()) {
+                notes.add(
+                        "%s; once that is fixed, restart the agent and run `kill %s`"
+                                .formatted(Files.readString(file), process.get().pid()));
             }
         }
         return notes;

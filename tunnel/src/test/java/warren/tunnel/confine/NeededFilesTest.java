@@ -11,16 +11,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class OwnCodeTest {
+final class NeededFilesTest {
     @Test
     void namesTheDirectoryThatHidesAFile(@TempDir Path home) throws IOException {
         Path library = Files.createFile(home.resolve("libnet.so"));
         Files.setPosixFilePermissions(library, PosixFilePermissions.fromString("rw-r--r--"));
         Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-x---"));
 
-        IOException e = assertThrows(IOException.class, () -> OwnCode.requirePublic(library));
+        IOException e =
+                assertThrows(
+                        IOException.class, () -> NeededFiles.requirePublic(library, "move it"));
 
         assertTrue(e.getMessage().contains("no access to " + home + ","), e.getMessage());
-        OwnCode.requirePublic(Path.of("/bin/sh"));
+        NeededFiles.requirePublic(Path.of("/bin/sh"), "");
     }
 }
