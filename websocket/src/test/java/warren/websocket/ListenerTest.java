@@ -62,8 +62,11 @@ final class ListenerTest {
     private Thread dispatcher;
     private WebSocketUrl url;
 
+    @AutoClose private DialFailures failures;
+
     @BeforeEach
-    void start() throws IOException {
+    void start(@TempDir Path directory) throws IOException {
+        failures = new DialFailures(directory);
         tunnel = new DatagramSocket(0, LOCALHOST);
         relay = new DatagramSocket(0, LOCALHOST);
         agent = new ServerSocket(0, 5, LOCALHOST);
@@ -207,7 +210,8 @@ final class ListenerTest {
                             ProxySettings.NONE,
                             new UUID(0, 0));
             Thread reading = Thread.ofPlatform().start(new FutureTask<>(() -> dispatch(local)));
-            Thread client = Thread.startVirtualThread(new EntryClient(5, () -> settings, local));
+            Thread client =
+                    Thread.startVirtualThread(new EntryClient(5, () -> settings, local, failures));
             try {
                 var entry =
                         new InetSocketAddress(

@@ -39,8 +39,9 @@ final class SettingsTest {
                         new UUID(5, 6));
         settings.save(directory);
         assertEquals(settings, Settings.load(directory));
+        // The process must read the file as another user, so the directory keeps others out.
         assertEquals(
-                "rw-------",
+                "rw-r--r--",
                 PosixFilePermissions.toString(
                         Files.getPosixFilePermissions(directory.resolve(Settings.FILE))));
         assertEquals(
