@@ -35,7 +35,8 @@ public final class PinnedFile implements AutoCloseable {
     /// @param realPath a path without symbolic links
     public boolean isAt(Path realPath) throws IOException {
         // Some kernels notify of a deletion before the link in /proc shows it.
-        return (Integer) Files.getAttribute(path, "unix:nlink") > 0
+        return fd.isOpen()
+                && (Integer) Files.getAttribute(path, "unix:nlink") > 0
                 && Files.readSymbolicLink(path).equals(realPath);
     }
 
