@@ -151,7 +151,7 @@ final class ConfinementTest {
     @Tag("long")
     void anEarlierAgentWithoutCapKillReplacesThemAndViceVersa() {
         String old = Fixtures.path("old-release", "542508b9");
-        replaceAll(without("kill", entry.machine(), old), old);
+        replaceAll(wrapped("setpriv --bounding-set -kill", entry.machine(), old), old);
         replaceAll(Dist.launcher(), Dist.launcher());
         assertConfined();
     }
@@ -165,11 +165,9 @@ final class ConfinementTest {
         entry.awaitHealthy();
     }
 
-    private static String without(String capability, Machine machine, String launcher) {
+    private static String wrapped(String prefix, Machine machine, String launcher) {
         machine.write(
-                "/run/limited",
-                "#!/bin/sh\nexec setpriv --bounding-set -%s '%s' \"$@\"\n"
-                        .formatted(capability, launcher));
+                "/run/limited", "#!/bin/sh\nexec %s '%s' \"$@\"\n".formatted(prefix, launcher));
         machine.sh("chmod +x /run/limited");
         return "/run/limited";
     }
@@ -178,14 +176,15 @@ final class ConfinementTest {
     @Order(6)
     @Tag("long")
     void doctorNamesTheProcessesThatCannotGiveUpRoot() {
-        restartAll(without("setuid", blocked.machine(), Dist.launcher()));
+        restartAll(wrapped("setpriv --bounding-set -setuid", blocked.machine(), Dist.launcher()));
         assertLinesMatch(
                 List.of(
                         "the tunnel process keeps root's privileges.*CAP_SETUID.*",
                         "the websocket process keeps root's privileges.*"),
                 privileges(blocked));
 
-        restartAll(Dist.launcher());
+        // Root is exempt from this limit, but the processes' users are not.
+        restartAll(wrapped("prlimit --nproc=10:", blocked.machine(), Dist.launcher()));
         assertEquals(List.of(), privileges(blocked), "the notes of exited processes do not count");
     }
 

@@ -15,7 +15,9 @@ public final class PrivilegeCalls {
     public static final int PR_SET_DUMPABLE = 4;
     public static final int PR_SET_NO_NEW_PRIVS = 38;
 
-    private static final int RLIMIT_FSIZE = 1;
+    // <asm-generic/resource.h>
+    public static final int RLIMIT_FSIZE = 1;
+    public static final int RLIMIT_NPROC = 6;
 
     // <linux/seccomp.h>
     private static final int SECCOMP_SET_MODE_FILTER = 1;
@@ -42,11 +44,11 @@ public final class PrivilegeCalls {
         return setresuid.once(uid, uid, uid);
     }
 
-    /// `setrlimit(2)`: sets both limits on the size to which this process can grow a file.
-    public static int limitFileSize(long bytes) {
+    /// `setrlimit(2)`: sets the soft and the hard limit.
+    public static int setrlimit(int resource, long limit) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment limits = arena.allocateFrom(ValueLayout.JAVA_LONG, bytes, bytes);
-            return SystemCall.of("setrlimit").once(RLIMIT_FSIZE, limits.address());
+            MemorySegment limits = arena.allocateFrom(ValueLayout.JAVA_LONG, limit, limit);
+            return SystemCall.of("setrlimit").once(resource, limits.address());
         }
     }
 

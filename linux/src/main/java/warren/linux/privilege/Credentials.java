@@ -18,7 +18,27 @@ public final class Credentials {
     /// Files that root has opened stay writable, and must not fill `/run` or the state's disk.
     private static final long MAX_FILE_BYTES = 16 << 20;
 
+    /// A tunnel needs a few dozen threads, and the WebSocket process two for each client.
+    private static final int MIN_THREADS = 256;
+
+    private static final int MAX_THREADS = 65_536;
+
     private Credentials() {}
+
+    /// Sets the limit on a user's threads, from which root is exempt, about as high as is allowed.
+    ///
+    /// @throws IOException with the remedy, if the limit stays too low for a JVM
+    public static void raiseThreadLimit() throws IOException {
+        for (int limit = MAX_THREADS; limit >= MIN_THREADS; limit -= MIN_THREADS) {
+            if (PrivilegeCalls.setrlimit(PrivilegeCalls.RLIMIT_NPROC, limit) == 0) {
+                return;
+            }
+        }
+        throw new IOException(
+                "another user may have fewer than "
+                        + MIN_THREADS
+                        + " threads; raise the agent's `ulimit -u`");
+    }
 
     /// Makes `gid` the only group. Call it before [#becomeUser].
     public static void becomeGroup(int gid) throws ErrnoException {
@@ -33,7 +53,8 @@ public final class Credentials {
     public static void becomeUser(int uid) throws IOException {
         Outcome.check(PrivilegeCalls.setresuid(uid), "setresuid", uid);
         Outcome.check(PrivilegeCalls.prctl(PrivilegeCalls.PR_SET_DUMPABLE, 0), "PR_SET_DUMPABLE");
-        int _ = PrivilegeCalls.limitFileSize(MAX_FILE_BYTES); // fails only if the limit is lower
+        // This fails only if the limit is already lower.
+        int _ = PrivilegeCalls.setrlimit(PrivilegeCalls.RLIMIT_FSIZE, MAX_FILE_BYTES);
         String status = Files.readString(Path.of("/proc/self/status"), ISO_8859_1);
         if (!status.contains("CapPrm:\t0000000000000000")) {
             throw new IOException("the kernel did not clear the capabilities");

@@ -40,7 +40,10 @@ record Account(int uid, int gid) {
         for (String line : passwd) {
             String[] fields = line.split(":", -1);
             Account account = new Account(id(fields, ID), id(fields, GROUP_ID));
-            if (fields[NAME].equals(role.userName()) && account.uid > 0 && account.gid > 0) {
+            if (fields[NAME].equals(role.userName())
+                    && account.uid > 0
+                    && account.gid > 0
+                    && countUsers(passwd, account.uid) == 1) {
                 return account;
             }
             taken.add(account.uid);
@@ -58,6 +61,10 @@ record Account(int uid, int gid) {
         }
         throw new IOException(
                 "it has no user; run `useradd --system --user-group " + role.userName() + "`");
+    }
+
+    private static long countUsers(List<String> passwd, int uid) {
+        return passwd.stream().filter(it -> id(it.split(":", -1), ID) == uid).count();
     }
 
     /// Returns -1 for a line without that number, such as a comment.

@@ -56,6 +56,7 @@ public final class Confinement {
         Role role = Role.valueOf(name);
         try {
             NeededFiles.keepReachable(role);
+            Credentials.raiseThreadLimit();
             return new Confinement(role, Path.of(directory), Account.of(role), "");
         } catch (IOException e) {
             return new Confinement(role, Path.of(directory), null, String.valueOf(e.getMessage()));

@@ -43,4 +43,10 @@ final class AccountTest {
                         IOException.class, () -> Account.choose(Role.RELAY, List.of(), groups));
         assertTrue(e.getMessage().contains("useradd"), e.getMessage());
     }
+
+    @Test
+    void ignoresAnAccountThatSharesItsId() throws IOException {
+        List<String> passwd = List.of("warren-relay:x:881:881", "warren-tunnel:x:881:882");
+        assertEquals(new Account(65522, 65522), Account.choose(Role.RELAY, passwd, List.of()));
+    }
 }
