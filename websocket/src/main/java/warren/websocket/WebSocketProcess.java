@@ -25,8 +25,22 @@ public final class WebSocketProcess {
 
     /// See [ServiceProcess#run].
     public static int run(Path directory, PrintStream out, PrintStream err) {
+        preloadTls(directory);
         return ServiceProcess.run(
                 ready -> serve(directory, ready), () -> isFree(directory), out, err);
+    }
+
+    /// Loads an entry point's TLS code while the process that this one replaces still carries the
+    /// traffic.
+    private static void preloadTls(Path directory) {
+        try {
+            Settings.Server server = Settings.load(directory).server();
+            if (server != null) {
+                ServerCertificate.parse(server.pem()).socketFactory().createSocket().close();
+            }
+        } catch (IOException _) {
+            // The real start reports the failure.
+        }
     }
 
     private static boolean isFree(Path directory) {
