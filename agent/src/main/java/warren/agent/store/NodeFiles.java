@@ -38,6 +38,7 @@ import warren.cluster.store.StateFiles;
 import warren.control.Finding;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
+import warren.tunnel.files.TimestampFiles;
 
 /// The files of a node that belongs to a cluster. `records` is written last and shows that the
 /// others are complete: without it the machine counts as uninitialised.
@@ -403,6 +404,7 @@ public final class NodeFiles {
         }
         directory.deleteSubdirectory(BACKUP);
         directory.deleteSubdirectory(DESCRIPTIONS);
+        TimestampFiles.deleteUnused(directory.path(""));
     }
 
     /// The tunnel's interface that was last used with this setting; null if there was none.

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.files;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -10,6 +13,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import warren.net.PublicKey;
+import warren.wireguard.Tai64n;
 
 /// The names of the files in which a userspace tunnel keeps a bound on its handshake timestamps.
 public final class TimestampFiles {
@@ -33,6 +37,23 @@ public final class TimestampFiles {
             Files.move(of(directory, from), of(directory, to), StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException _) {
             // A tunnel of an earlier release has deleted the file, and creates the new one itself.
+        }
+    }
+
+    /// Deletes the files that a tunnel created before it gave up root, but never stored a bound in.
+    /// Other files stay, because they may belong to a standalone `warren wireguard`.
+    public static void deleteUnused(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        String unused = HexFormat.of().formatHex(Tai64n.ZERO.toBytes()) + "\n";
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "handshake-*")) {
+            for (Path file : files) {
+                if (Files.size(file) == unused.length()
+                        && Files.readString(file, ISO_8859_1).equals(unused)) {
+                    Files.deleteIfExists(file);
+                }
+            }
         }
     }
 }

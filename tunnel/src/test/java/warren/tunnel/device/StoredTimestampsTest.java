@@ -112,6 +112,18 @@ class StoredTimestampsTest {
         assertTrue(next(successor).isAfter(before));
     }
 
+    @Test
+    void onlyAFileWithoutABoundCountsAsUnused() throws IOException {
+        restarted(KEY).keepFileOpen();
+        next(restarted(OTHER));
+        assertTrue(Files.exists(TimestampFiles.of(directory(), KEY)));
+
+        TimestampFiles.deleteUnused(directory());
+
+        assertFalse(Files.exists(TimestampFiles.of(directory(), KEY)));
+        assertTrue(Files.exists(TimestampFiles.of(directory(), OTHER)));
+    }
+
     private StoredTimestamps restarted(PublicKey key) {
         StoredTimestamps timestamps = new StoredTimestamps(() -> now, directory());
         timestamps.use(key);
