@@ -50,12 +50,12 @@ final class BrokenLibraryTest {
     @Test
     void aCrashInLibcryptoFallsBack() throws Exception {
         String log = pingWith(LIBRARY.formatted("0", "0x30000000"));
-        assertTrue(log.contains("crashed: SIGSEGV, in [libcrypto.so.3+"), log);
+        assertTrue(log.contains("crashed: SIGSEGV, in [libcrypto.so.4+"), log);
     }
 
     @Test
     void unknownMajorVersionsAreSkipped() throws Exception {
-        String log = pingWith(LIBRARY.formatted("0x030000", "0x40000000"));
+        String log = pingWith(LIBRARY.formatted("0x030000", "0x50000000"));
         assertFalse(log.contains("crashed"), log);
     }
 
@@ -67,7 +67,7 @@ final class BrokenLibraryTest {
                         LIBRARY.formatted("0x020000", "0x30000000")
                                 .replace("EVP_CipherUpdate", "renamed")
                                 .replace("CRASH", "{ return 4096; }"));
-        assertTrue(log.contains("libcrypto.so.3 has no EVP_CipherUpdate"), log);
+        assertTrue(log.contains("libcrypto.so.4 has no EVP_CipherUpdate"), log);
         assertTrue(log.contains("libIPSec_MB.so.2 does not support this processor"), log);
     }
 
@@ -76,7 +76,7 @@ final class BrokenLibraryTest {
         Path file = Files.writeString(directory.resolve("broken.c"), source);
         String compiler = DebianRoot.of("trixie", "tcc").path("wrap/tcc");
         try (var pair = new TestPair()) {
-            for (String name : List.of("libIPSec_MB.so.2", "libcrypto.so.3")) {
+            for (String name : List.of("libIPSec_MB.so.2", "libcrypto.so.4")) {
                 Programs.run(
                         List.of(
                                 compiler,
