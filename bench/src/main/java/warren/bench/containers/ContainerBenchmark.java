@@ -27,10 +27,9 @@ public final class ContainerBenchmark {
         try {
             options = ContainerOptions.parse(words);
             setups =
-                    options.selectRows(
-                            options.against().isEmpty()
-                                    ? contenders(options.comparison(), options.wiring())
-                                    : twoBuilds(options));
+                    options.against().isEmpty()
+                            ? options.selectRows(contenders(options.comparison(), options.wiring()))
+                            : twoBuilds(options);
         } catch (IllegalArgumentException e) {
             System.err.print(e.getMessage() + "\n" + ContainerOptions.USAGE);
             System.exit(2);
@@ -57,10 +56,14 @@ public final class ContainerBenchmark {
                 System.out.println(Profile.measure(all, effort.rounds(), effort.seconds()));
                 return;
             }
+            if (!options.against().isEmpty()) {
+                System.out.println(BuildComparison.measure(all, effort));
+                return;
+            }
             Rounds.print(Rounds.measure(all, effort));
             if (options.comparison().equals("--docker") && options.rows().isEmpty()) {
                 System.out.println(WithDocker.starts(all.getFirst(), all.getLast()));
-            } else if (options.comparison().equals("--websocket") && options.against().isEmpty()) {
+            } else if (options.comparison().equals("--websocket")) {
                 System.out.print(WithWebSocket.latencyUnderLoad());
             }
         } finally {
