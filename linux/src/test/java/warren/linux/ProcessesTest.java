@@ -6,20 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.linux.testing.LeakCheck;
+import warren.linux.testing.Programs;
 
 @Timeout(180)
 @ExtendWith(LeakCheck.class)
 final class ProcessesTest {
     @Test
     void aChildLeavesTheSessionOfItsParent() throws Exception {
-        Process child = startChild(DetachingChild.class, "");
+        Process child = Programs.startJava(DetachingChild.class, "");
         assertEquals(
                 "detached",
                 new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());
@@ -29,7 +29,7 @@ final class ProcessesTest {
     @Test
     void findsALockHolderWhileOtherLocksChange(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("held");
-        Process child = startChild(LockingChild.class, file.toString());
+        Process child = Programs.startJava(LockingChild.class, file.toString());
         try {
             assertEquals('\n', child.getInputStream().read());
             for (int i = 0; i < 2000; i++) {
@@ -45,19 +45,5 @@ final class ProcessesTest {
     void detectsRoot() throws Exception {
         Object user = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
         assertEquals(user.equals(0), Processes.isRoot());
-    }
-
-    private static Process startChild(Class<?> main, String argument) throws Exception {
-        return new ProcessBuilder(
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "--enable-native-access=ALL-UNNAMED",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                main.getName(),
-                                argument))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
     }
 }

@@ -52,6 +52,16 @@ public final class PrivilegeCalls {
         }
     }
 
+    /// `getrlimit(2)`: the hard limit, or `Long.MAX_VALUE` if there is none.
+    public static long hardLimit(int resource) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment limits = arena.allocate(ValueLayout.JAVA_LONG, 2);
+            int result = SystemCall.of("getrlimit").once(resource, limits.address());
+            long hard = limits.getAtIndex(ValueLayout.JAVA_LONG, 1);
+            return result < 0 ? result : hard & Long.MAX_VALUE; // RLIM_INFINITY has all bits set
+        }
+    }
+
     /// `prctl(2)` with one argument.
     public static int prctl(int option, int value) {
         return prctl.once(option, value);

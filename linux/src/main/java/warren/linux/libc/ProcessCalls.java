@@ -3,7 +3,6 @@ package warren.linux.libc;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 
 /// The process and its threads: identity, signals, namespaces, mounts. Methods return the result or
 /// `-errno`. Thread-safe: no state here. `setns` and `unshare` change only the calling thread, so
@@ -87,10 +86,7 @@ public final class ProcessCalls {
 
     /// `setrlimit(2)`: sets both limits of locked memory to `RLIM_INFINITY`.
     public static int unlimitLockedMemory() {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment limits = arena.allocateFrom(ValueLayout.JAVA_LONG, -1, -1);
-            return SystemCall.of("setrlimit").once(RLIMIT_MEMLOCK, limits.address());
-        }
+        return PrivilegeCalls.setrlimit(RLIMIT_MEMLOCK, -1);
     }
 
     private static long stringOrNull(Arena arena, String string) {

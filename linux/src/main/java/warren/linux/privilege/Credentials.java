@@ -25,19 +25,22 @@ public final class Credentials {
 
     private Credentials() {}
 
-    /// Sets the limit on a user's threads, from which root is exempt, about as high as is allowed.
+    /// Raises the limit on a user's threads, from which root is exempt.
     ///
     /// @throws IOException with the remedy, if the limit stays too low for a JVM
     public static void raiseThreadLimit() throws IOException {
-        for (int limit = MAX_THREADS; limit >= MIN_THREADS; limit -= MIN_THREADS) {
-            if (PrivilegeCalls.setrlimit(PrivilegeCalls.RLIMIT_NPROC, limit) == 0) {
-                return;
-            }
+        int resource = PrivilegeCalls.RLIMIT_NPROC;
+        if (PrivilegeCalls.setrlimit(resource, MAX_THREADS) == 0) {
+            return;
         }
-        throw new IOException(
-                "another user may have fewer than "
-                        + MIN_THREADS
-                        + " threads; raise the agent's `ulimit -u`");
+        // Without CAP_SYS_RESOURCE, a process cannot exceed its hard limit.
+        long limit = PrivilegeCalls.hardLimit(resource);
+        if (limit < MIN_THREADS || PrivilegeCalls.setrlimit(resource, limit) != 0) {
+            throw new IOException(
+                    "another user may have fewer than "
+                            + MIN_THREADS
+                            + " threads; raise the agent's `ulimit -u`");
+        }
     }
 
     /// Makes `gid` the only group. Call it before [#becomeUser].

@@ -6,6 +6,7 @@ import java.util.Map;
 import warren.linux.errno.Errno;
 import warren.linux.libc.Outcome;
 import warren.linux.libc.PrivilegeCalls;
+import warren.linux.libc.SocketCalls;
 
 /// A seccomp filter that keeps all threads of this process from running programs and from
 /// connecting to Unix sockets. File permissions are not enough for the latter: every user may
@@ -37,29 +38,25 @@ public final class SyscallFilter {
     private static final int X32_SYSCALL_BIT = 0x4000_0000;
     private static final int TUNSETPERSIST = 0x4004_54cb;
     private static final int TUNSETOWNER = 0x4004_54cc;
-    private static final int AF_UNIX = 1;
-    private static final int SOCK_STREAM = 1;
     private static final int SOCK_TYPE_MASK = 0xf;
 
-    /// The same number on all architectures. An io_uring could create sockets past the filter.
-    private static final int IO_URING_SETUP = 425;
-
     /// An architecture's `AUDIT_ARCH` value and its system call numbers.
-    private record Abi(
+    record Abi(
             int audit,
             int socket,
             int socketpair,
             int execve,
             int execveat,
             int fallocate,
-            int ioctl) {}
+            int ioctl,
+            int ioUringSetup) {}
 
-    private static final Map<String, Abi> ABIS =
+    static final Map<String, Abi> ABIS =
             Map.of(
                     "amd64",
-                    new Abi(0xc000_003e, 41, 53, 59, 322, 285, 16),
+                    new Abi(0xc000_003e, 41, 53, 59, 322, 285, 16, 425),
                     "aarch64",
-                    new Abi(0xc000_00b7, 198, 199, 221, 281, 47, 29));
+                    new Abi(0xc000_00b7, 198, 199, 221, 281, 47, 29, 425));
 
     private SyscallFilter() {}
 
@@ -94,7 +91,7 @@ public final class SyscallFilter {
             jump(JUMP_IF_EQUAL, abi.fallocate, 3, 0), // could exceed the limit on file sizes
             jump(JUMP_IF_EQUAL, abi.execve, 2, 0),
             jump(JUMP_IF_EQUAL, abi.execveat, 1, 0),
-            jump(JUMP_IF_EQUAL, IO_URING_SETUP, 0, 1),
+            jump(JUMP_IF_EQUAL, abi.ioUringSetup, 0, 1), // could create sockets past the filter
             deny,
             // A tunnel must not give its interface away, or make the interface outlive it.
             jump(JUMP_IF_EQUAL, abi.ioctl, 0, 5),
@@ -106,14 +103,14 @@ public final class SyscallFilter {
             // socket(AF_UNIX, ...)
             jump(JUMP_IF_EQUAL, abi.socket, 0, 4),
             statement(LOAD_WORD, FIRST_ARGUMENT),
-            jump(JUMP_IF_EQUAL, AF_UNIX, 0, 1),
+            jump(JUMP_IF_EQUAL, SocketCalls.AF_UNIX, 0, 1),
             denyFamily,
             allow,
             // The JDK needs pairs of stream sockets. A datagram socket could send to any path.
             jump(JUMP_IF_EQUAL, abi.socketpair, 0, 4),
             statement(LOAD_WORD, SECOND_ARGUMENT),
             statement(AND, SOCK_TYPE_MASK),
-            jump(JUMP_IF_EQUAL, SOCK_STREAM, 1, 0),
+            jump(JUMP_IF_EQUAL, SocketCalls.SOCK_STREAM, 1, 0),
             denyFamily,
             allow
         };

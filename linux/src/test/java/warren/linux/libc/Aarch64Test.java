@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.linux.privilege.FilteredCalls;
 import warren.linux.testing.DebianRoot;
 import warren.linux.testing.ForkedTests;
 import warren.linux.testing.Programs;
@@ -35,6 +36,7 @@ final class Aarch64Test {
             ours.put(call.name(), Integer.toString(call.number("aarch64")));
         }
         assertEquals(compiled("syscalls"), ours);
+        assertEquals(compiled("filtered"), FilteredCalls.of("aarch64"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package warren.linux.libc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.linux.errno.Errno;
+import warren.linux.privilege.FilteredCalls;
 
 /// Finds the constants by reflection, so that later ones cannot be forgotten here.
 final class ConstantsTest {
@@ -21,12 +23,14 @@ final class ConstantsTest {
                     FileCalls.class,
                     SocketCalls.class,
                     ProcessCalls.class,
+                    PrivilegeCalls.class,
                     Native.class,
                     Errno.class);
 
     /// These classes outside the package have private constants, mixed with their own.
     private static final List<String> PRIVATE_HOLDERS =
             List.of(
+                    "warren.linux.privilege.SyscallFilter",
                     "warren.linux.tun.Tun",
                     "warren.linux.tun.VnetHeader",
                     "warren.linux.udp.UdpSocket",
@@ -65,6 +69,13 @@ final class ConstantsTest {
         if (compiled.isPresent()) {
             assertEquals(CompiledNumbers.committed("constants"), compiled.get());
         }
+    }
+
+    @Test
+    void theSeccompFilterHasThisMachinesNumbers(@TempDir Path directory) throws Exception {
+        var compiled = CompiledNumbers.compiled("filtered", directory);
+        assumeTrue(compiled.isPresent(), "no C compiler");
+        assertEquals(compiled.get(), FilteredCalls.of(System.getProperty("os.arch")));
     }
 
     private static Map<String, String> constants(Class<?> holder) throws IllegalAccessException {

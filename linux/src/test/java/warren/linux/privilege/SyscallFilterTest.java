@@ -21,11 +21,9 @@ import warren.linux.libc.FileCalls;
 import warren.linux.libc.Native;
 import warren.linux.libc.Outcome;
 import warren.linux.libc.SocketCalls;
+import warren.linux.testing.Programs;
 
 final class SyscallFilterTest {
-    private static final int AF_UNIX = 1;
-    private static final int SOCK_STREAM = 1;
-
     /// Prints what a thread can do before and after another thread has installed the filter.
     public static void main(String[] arguments) throws Exception {
         try (ExecutorService older = Executors.newSingleThreadExecutor()) {
@@ -40,7 +38,7 @@ final class SyscallFilterTest {
         attempts.put("unix", () -> SocketChannel.open(StandardProtocolFamily.UNIX));
         attempts.put("tcp", () -> SocketChannel.open(StandardProtocolFamily.INET));
         attempts.put("program", () -> new ProcessBuilder("true").start().waitFor());
-        attempts.put("stream pair", () -> pair(SOCK_STREAM | SocketCalls.SOCK_CLOEXEC));
+        attempts.put("stream pair", () -> pair(SocketCalls.SOCK_STREAM | SocketCalls.SOCK_CLOEXEC));
         attempts.put("datagram pair", () -> pair(SocketCalls.SOCK_DGRAM));
         attempts.put("tun persist", () -> reachesKernel(0x4004_54cb));
         attempts.put("tun owner", () -> reachesKernel(0x4004_54cc));
@@ -61,7 +59,9 @@ final class SyscallFilterTest {
                         .orElseThrow();
         try (Arena arena = Arena.ofConfined()) {
             return Outcome.check(
-                    (int) socketpair.call(AF_UNIX, type, 0, arena.allocate(8).address()),
+                    (int)
+                            socketpair.call(
+                                    SocketCalls.AF_UNIX, type, 0, arena.allocate(8).address()),
                     "socketpair");
         }
     }
@@ -77,16 +77,7 @@ final class SyscallFilterTest {
 
     @Test
     void noThreadCanOpenAUnixSocketOrRunAProgram() throws Exception {
-        Process child =
-                new ProcessBuilder(
-                                System.getProperty("java.home") + "/bin/java",
-                                "--enable-native-access=ALL-UNNAMED",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                getClass().getName())
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
+        Process child = Programs.startJava(getClass(), "");
 
         assertEquals(
                 List.of(

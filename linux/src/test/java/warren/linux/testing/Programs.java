@@ -45,4 +45,19 @@ public final class Programs {
             Files.delete(output);
         }
     }
+
+    /// Runs a class of the tests in another JVM.
+    public static Process startJava(Class<?> main, String argument) throws IOException {
+        return new ProcessBuilder(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                main.getName(),
+                                argument))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
 }

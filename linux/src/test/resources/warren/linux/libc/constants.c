@@ -8,6 +8,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/if_tun.h>
+#include <linux/prctl.h>
+#include <linux/seccomp.h>
 #include <linux/sockios.h>
 #include <linux/virtio_net.h>
 #include <net/if.h>
@@ -33,7 +35,9 @@ int main(void) {
     C(SO_BINDTOIFINDEX);
     C(POLLIN); C(POLLOUT); C(POLLERR); C(POLLHUP); C(POLLNVAL);
     C(O_RDONLY); C(O_WRONLY); C(O_RDWR); C(O_CREAT); C(O_EXCL); C(O_NONBLOCK); C(O_CLOEXEC);
-    C(O_PATH); C(TUNSETOWNER);
+    C(O_PATH); C(TUNSETOWNER); C(TUNSETPERSIST);
+    C(PR_SET_DUMPABLE); C(PR_SET_NO_NEW_PRIVS); C(RLIMIT_FSIZE); C(RLIMIT_NPROC); C(SECCOMP_SET_MODE_FILTER);
+    C(SECCOMP_RET_ALLOW); C(SECCOMP_RET_ERRNO); C(SECCOMP_FILTER_FLAG_TSYNC); C(SECCOMP_FILTER_FLAG_SPEC_ALLOW);
     C(F_GETLK); C(F_WRLCK);
     C(EFD_NONBLOCK); C(EFD_CLOEXEC); C(S_IFCHR); C(AT_FDCWD); C(RTLD_NOW);
     C(CLONE_NEWNS); C(CLONE_NEWNET);
