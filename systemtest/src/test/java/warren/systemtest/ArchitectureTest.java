@@ -44,7 +44,7 @@ final class ArchitectureTest {
             tunnel.relay may use uapi files
             tunnel.files may use
             tunnel.packet may use
-            tunnel.uapi may use
+            tunnel.uapi may use files
             tunnel.cipher may use
             cluster.node may use
             cluster.secret may use node

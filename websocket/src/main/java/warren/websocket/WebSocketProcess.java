@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import warren.linux.udp.UdpPort;
 import warren.tunnel.ServiceProcess;
+import warren.tunnel.Standby;
 import warren.tunnel.files.SettingsWatch;
 
 /// The [ServiceProcess] behind `warren websocket`: follows its [Settings] until they are removed,
@@ -25,7 +26,9 @@ public final class WebSocketProcess {
 
     /// See [ServiceProcess#run].
     public static int run(Path directory, PrintStream out, PrintStream err) {
-        preloadTls(directory);
+        if (System.getenv(Standby.VARIABLE) != null) {
+            preloadTls(directory);
+        }
         return ServiceProcess.run(
                 ready -> serve(directory, ready), () -> isFree(directory), out, err);
     }

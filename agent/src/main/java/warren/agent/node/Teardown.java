@@ -13,11 +13,11 @@ import warren.agent.firewall.ContainerDnsRules;
 import warren.agent.host.Host;
 import warren.agent.kernel.Snapshot;
 import warren.agent.store.NodeFiles;
-import warren.agent.tunnel.UnixSockets;
 import warren.agent.websocket.WebSocketService;
 import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Link;
+import warren.tunnel.files.UnixSockets;
 
 /// Removes what a stopped agent leaves running, without changing the node's state.
 public final class Teardown {

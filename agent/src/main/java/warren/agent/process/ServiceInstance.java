@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
-import warren.linux.Processes;
 import warren.tunnel.ServiceProcess;
 import warren.tunnel.confine.Role;
+import warren.tunnel.files.ServiceFiles;
 import warren.websocket.Settings;
 import warren.websocket.WebSocketProcess;
 
@@ -59,7 +59,7 @@ public final class ServiceInstance {
     ///
     /// @return whether a process is serving
     public boolean ensure() throws IOException {
-        holder = findHolder();
+        holder = ServiceFiles.lockHolder(lock);
         holder.ifPresent(freezes::check);
         if (replacer.isStarting() || (holder.isEmpty() && !ServiceProcess.isLocked(lock))) {
             return replacer.start(Duration.ZERO);
@@ -75,13 +75,8 @@ public final class ServiceInstance {
         return true;
     }
 
-    /// Also empty if the process runs in another PID namespace.
-    private Optional<ProcessHandle> findHolder() throws IOException {
-        return Files.exists(lock) ? Processes.lockHolder(lock) : Optional.empty();
-    }
-
     private ProcessHandle running() throws IOException {
-        return findHolder()
+        return ServiceFiles.lockHolder(lock)
                 .or(() -> holder)
                 .orElseThrow(
                         () -> new IOException("cannot find the process that has locked " + lock));

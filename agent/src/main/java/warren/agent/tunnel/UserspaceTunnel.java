@@ -28,6 +28,7 @@ import warren.net.PublicKey;
 import warren.tunnel.DetachedProcess;
 import warren.tunnel.confine.Role;
 import warren.tunnel.files.TimestampFiles;
+import warren.tunnel.files.UnixSockets;
 import warren.tunnel.uapi.ParsedPeers;
 import warren.tunnel.uapi.TunnelCounters;
 import warren.tunnel.uapi.UapiClient;
@@ -178,7 +179,6 @@ public final class UserspaceTunnel implements Tunnel {
     }
 
     private void handOver() throws IOException {
-
         DeviceState state = state();
         try {
             Files.deleteIfExists(socket());
@@ -251,17 +251,25 @@ public final class UserspaceTunnel implements Tunnel {
                 replacer.cancel();
             }
             Integer port = change.listenPort();
-            if (e.errno() != Errno.EPERM || port == null) {
+            if (e.errno() != Errno.EPERM || port == null || !applyExceptPort(change, port)) {
                 throw e;
             }
-            DeviceState state = state();
-            state.destroy();
-            if (state.listenPort() == 0 || state.listenPort() == port) {
-                throw e;
-            }
-            new UapiClient(socket()).set(change.withListenPort(state.listenPort()));
-            pendingPort = port;
         }
+    }
+
+    /// A process that has given up root refuses a new port. This method applies the rest of the
+    /// change, and leaves the port to the process that the next [#ensure] starts.
+    ///
+    /// @return false if the port was not the reason for the refusal
+    private boolean applyExceptPort(DeviceConfig change, int port) throws IOException {
+        DeviceState state = state();
+        state.destroy();
+        if (state.listenPort() == 0 || state.listenPort() == port) {
+            return false;
+        }
+        new UapiClient(socket()).set(change.withListenPort(state.listenPort()));
+        pendingPort = port;
+        return true;
     }
 
     @Override

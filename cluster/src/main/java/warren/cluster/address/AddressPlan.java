@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.address;
 
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,7 +89,7 @@ public final class AddressPlan {
     private long cursor;
 
     private boolean ephemeral;
-    private InstantSource clock = InstantSource.fixed(Instant.EPOCH);
+    private InstantSource clock = CounterCeiling.NO_CLOCK;
 
     /// Cached, because most calls pass the same list of members as the previous call.
     private @Nullable PeerClaims peerClaims;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +33,7 @@ final class NetworkExchange {
     private final GossipContext context;
     private NetworkTable table = NetworkTable.EMPTY;
     private int @Nullable [] digest;
-    private InstantSource clock = InstantSource.fixed(Instant.EPOCH);
+    private InstantSource clock = CounterCeiling.NO_CLOCK;
 
     NetworkExchange(GossipContext context) {
         this.context = context;

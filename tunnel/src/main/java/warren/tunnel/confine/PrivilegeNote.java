@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import warren.linux.Processes;
 import warren.tunnel.files.ServiceFiles;
 
 /// The file in which a process tells `warren doctor` why it is not fully confined. The process
@@ -35,8 +34,7 @@ public final class PrivilegeNote {
         List<String> notes = new ArrayList<>();
         for (Role role : Role.values()) {
             Path file = runDirectory.resolve(role.toString()).resolve(FILE);
-            Optional<ProcessHandle> process =
-                    Files.exists(file) ? Processes.lockHolder(file) : Optional.empty();
+            Optional<ProcessHandle> process = ServiceFiles.lockHolder(file);
             if (process.isPresent()) {
                 notes.add(
                         "%s; once that is fixed, restart the agent and run `kill %s`"

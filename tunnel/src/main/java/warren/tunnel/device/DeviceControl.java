@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
 import warren.net.DeviceState;
 import warren.net.KeyChange;
@@ -334,11 +333,7 @@ final class DeviceControl implements UapiTarget {
 
     @GuardedBy("lock")
     private void mark(int wanted) throws ErrnoException {
-        if (!listenPort.isPinned()) {
-            listenPort.mark(wanted);
-        } else if (wanted != mark) {
-            throw new ErrnoException("change the firewall mark without root", Errno.EPERM);
-        }
+        listenPort.mark(wanted);
         mark = wanted;
         inner.mark(wanted);
         followRoutes();
@@ -378,9 +373,7 @@ final class DeviceControl implements UapiTarget {
             LOG.log(System.Logger.Level.INFO, "Interface is down");
         }
         device.down();
-        if (!listenPort.isPinned()) {
-            listenPort.close();
-        }
+        listenPort.closeUnlessPinned();
     }
 
     @GuardedBy("lock")

@@ -20,7 +20,7 @@ final class ListenPort {
     /// The sockets that are bound but not yet given to the loops; empty if there are none.
     private List<UdpPort> bound = List.of();
 
-    /// The firewall mark of the sockets in [#bound].
+    /// The firewall mark that [#bind] last set.
     private int boundMark;
 
     /// The port number after [#pin]; 0 before.
@@ -129,9 +129,22 @@ final class ListenPort {
         return sockets.getFirst().portNumber();
     }
 
+    /// @throws ErrnoException `EPERM` for a change after [#pin]
     void mark(int mark) throws ErrnoException {
+        if (isPinned()) {
+            if (mark != boundMark) {
+                throw new ErrnoException("change the firewall mark without root", Errno.EPERM);
+            }
+            return;
+        }
         for (LaneSocket socket : sockets) {
             socket.mark(mark);
+        }
+    }
+
+    void closeUnlessPinned() {
+        if (!isPinned()) {
+            close();
         }
     }
 

@@ -187,7 +187,7 @@ final class StoredTimestamps implements TimestampSource {
 
     /// The line has a fixed length and lies within one disk sector, so overwriting it is atomic.
     private static void store(FileChannel channel, Tai64n bound) throws IOException {
-        String line = HexFormat.of().formatHex(bound.toBytes()) + "\n";
+        String line = TimestampFiles.content(bound);
         ByteBuffer bytes = ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII));
         while (bytes.hasRemaining()) {
             channel.write(bytes, bytes.position());

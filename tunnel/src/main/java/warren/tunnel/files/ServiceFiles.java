@@ -9,7 +9,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.Set;
+import warren.linux.Processes;
 
 /// The lock file and the settings file of a helper process.
 public final class ServiceFiles {
@@ -46,5 +48,11 @@ public final class ServiceFiles {
         if (Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_EXECUTE)) {
             Files.setPosixFilePermissions(directory, ownerOnly);
         }
+    }
+
+    /// The process that has locked the file. Empty if the file is missing or not locked, or if the
+    /// process runs in another PID namespace.
+    public static Optional<ProcessHandle> lockHolder(Path file) throws IOException {
+        return Files.exists(file) ? Processes.lockHolder(file) : Optional.empty();
     }
 }

@@ -15,7 +15,7 @@ import java.util.HexFormat;
 import warren.net.PublicKey;
 import warren.wireguard.Tai64n;
 
-/// The names of the files in which a userspace tunnel keeps a bound on its handshake timestamps.
+/// The files in which a userspace tunnel keeps a bound on its handshake timestamps.
 public final class TimestampFiles {
     public static final Path DIRECTORY = Path.of("/var/lib/warren");
 
@@ -28,6 +28,11 @@ public final class TimestampFiles {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }
+    }
+
+    /// The only line of a file.
+    public static String content(Tai64n bound) {
+        return HexFormat.of().formatHex(bound.toBytes()) + "\n";
     }
 
     /// Called by the agent after a key rotation. A tunnel without root cannot create a file for
@@ -46,7 +51,7 @@ public final class TimestampFiles {
         if (!Files.isDirectory(directory)) {
             return;
         }
-        String unused = HexFormat.of().formatHex(Tai64n.ZERO.toBytes()) + "\n";
+        String unused = content(Tai64n.ZERO);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "handshake-*")) {
             for (Path file : files) {
                 if (Files.size(file) == unused.length()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.tunnel;
+package warren.tunnel.files;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -14,16 +14,29 @@ import java.nio.file.Path;
 public final class UnixSockets {
     private UnixSockets() {}
 
-    /// Never waits, even for a process that has stopped accepting connections.
-    static boolean isListening(Path socket) {
-        try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            channel.configureBlocking(false);
-            var _ = channel.connect(UnixDomainSocketAddress.of(socket));
-            return true;
+    /// Whether a process accepts a connection. Never waits.
+    ///
+    /// @throws IOException if the socket's backlog is full, or this user may not connect
+    public static boolean accepts(Path socket) throws IOException {
+        try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            probe.configureBlocking(false);
+            return probe.connect(UnixDomainSocketAddress.of(socket));
         } catch (ConnectException _) {
             return false;
-        } catch (IOException _) { // the socket is missing, or its backlog is full
-            return Files.exists(socket);
+        } catch (IOException e) {
+            if (Files.exists(socket)) {
+                throw new IOException("cannot tell whether " + socket + " is in use", e);
+            }
+            return false;
+        }
+    }
+
+    /// Also true for a process that has stopped accepting connections.
+    public static boolean isListening(Path socket) {
+        try {
+            return accepts(socket);
+        } catch (IOException _) {
+            return true;
         }
     }
 

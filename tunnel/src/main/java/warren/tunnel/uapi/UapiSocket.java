@@ -2,7 +2,6 @@
 package warren.tunnel.uapi;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -12,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import warren.linux.privilege.PinnedFile;
+import warren.tunnel.files.UnixSockets;
 
 /// The listening Unix socket of a device and its name in the file system. Any process that can
 /// connect can read the device's private key, so only the socket's owner has access, from the
@@ -41,7 +41,7 @@ public final class UapiSocket implements AutoCloseable {
     /// @throws IOException if a process listens at `name` in `directory`
     public static void refuseRunning(Path directory, String name) throws IOException {
         Path path = directory.resolve(name + ".sock");
-        if (answers(path)) {
+        if (UnixSockets.accepts(path)) {
             throw new IOException(name + " is already running: " + path + " answers");
         }
     }
@@ -111,20 +111,6 @@ public final class UapiSocket implements AutoCloseable {
             refuseRunning(directory, name);
             Files.deleteIfExists(path);
             Files.createLink(path, bound);
-        }
-    }
-
-    private static boolean answers(Path path) throws IOException {
-        try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            probe.configureBlocking(false); // a full backlog must not block
-            return probe.connect(UnixDomainSocketAddress.of(path));
-        } catch (ConnectException _) { // refused: no process listens there any more
-            return false;
-        } catch (IOException e) {
-            if (Files.exists(path)) {
-                throw new IOException("cannot tell whether " + path + " is in use", e);
-            }
-            return false;
         }
     }
 }

@@ -140,10 +140,11 @@ public final class GatewayStep {
     /// interface holds that port, because the conflict makes the pass fail.
     public void afterPass(boolean failed) {
         try {
-            if (failed && holdsTunnelPort()) {
+            if (failed && (mustYieldPort() || holdsTunnelPort())) {
                 stop(kernel.link(NodeNetwork.DEVICE_LINK));
+                tunnelProblem = portConflict;
             }
-            if (revoking || mustYieldPort()) {
+            if (revoking) {
                 apply(kernel.snapshot());
             }
             if (revoking) {
