@@ -149,6 +149,7 @@ final class AccessRulesTest {
     }
 
     @Test
+    @Tag("long")
     void statusAndWhyNameAContainerThatHasLostItsNetwork() {
         cluster.onB.run(
                 "broken",
@@ -258,6 +259,7 @@ final class AccessRulesTest {
     }
 
     @Test
+    @Tag("long")
     void operatorsSeeTheRuleAndWhatItRefuses() {
         String quoted = RULE.replace(" ", ", ");
         cluster.a.await(

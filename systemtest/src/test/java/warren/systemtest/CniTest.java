@@ -169,6 +169,7 @@ final class CniTest {
     }
 
     @Test
+    @Tag("long")
     void parallelAddsAndDelsWork() {
         List<String> names = IntStream.range(0, 20).mapToObj(i -> "many" + i).toList();
         names.forEach(CniTest::namespace);
@@ -184,6 +185,7 @@ final class CniTest {
     }
 
     @Test
+    @Tag("long")
     void portsArePublishedAndTrafficIsLimitedByTheirPlugins() {
         namespace("web");
         String json =
@@ -227,6 +229,7 @@ final class CniTest {
     }
 
     @Test
+    @Tag("long")
     void withoutAnAgentDelSucceedsAndWhatItLeavesIsRemovedLater() {
         namespace("web");
         call("ADD", "web", warren("1.1.0")).orFail();
@@ -264,6 +267,7 @@ final class CniTest {
 
     /// The same as installing a plugin after `warren cni enable`.
     @Test
+    @Tag("long")
     void statusReportsAPluginThatNerdctlCannotFind() {
         String problem = "lacks plugins that are in /usr/lib";
         b.machine().sh("rm /opt/cni/bin/bridge");
@@ -275,6 +279,7 @@ final class CniTest {
     /// Podman 4 selects its backend permanently at its first run, and treats any CNI network as a
     /// sign that the host uses CNI. It only checks that netavark exists.
     @Test
+    @Tag("long")
     void enablingDoesNotSwitchANewPodmanToCni() {
         b.warren("cni", "disable").orFail();
         Podman podman = Podman.withoutBackend(b.machine());
@@ -287,6 +292,7 @@ final class CniTest {
 
     /// What Podman 5 calls, with and without an agent.
     @Test
+    @Tag("long")
     void netavarkStartsTheSamePlugin() {
         namespace("web");
         assertTrue(netavark("info").orFail().out().contains("\"api_version\":\"1.0.0\""));

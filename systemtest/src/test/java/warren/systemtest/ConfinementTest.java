@@ -184,7 +184,11 @@ final class ConfinementTest {
                 privileges(blocked));
 
         // Root is exempt from this limit, but the processes' users are not.
-        restartAll(wrapped("prlimit --nproc=10:", blocked.machine(), Dist.launcher()));
+        restartAll(
+                wrapped(
+                        "prlimit --nproc=10:5000 setpriv --bounding-set -sys_resource",
+                        blocked.machine(),
+                        Dist.launcher()));
         assertEquals(List.of(), privileges(blocked), "the notes of exited processes do not count");
     }
 
@@ -259,28 +263,6 @@ final class ConfinementTest {
 
     @Test
     @Order(10)
-    @Tag("long")
-    void theRelayReturnsAfterItsDirectoryIsDeleted() {
-        String before = udpSocket(entry, 51822);
-        entry.machine().sh("mv /run/warren/relay /run/deleted; rm -r /run/deleted");
-        entry.await(
-                "a new relay runs", _ -> !List.of("", before).contains(udpSocket(entry, 51822)));
-    }
-
-    @Test
-    @Order(11)
-    @Tag("long")
-    void theTwoTunnelsCanSwapTheirPorts() {
-        entry.configure("port = 51823", "device-port = 51820");
-        entry.upgrade(Dist.launcher());
-        String ports = "wg show all listen-port | sort | xargs";
-        entry.await(
-                "the ports are swapped",
-                _ -> entry.machine().sh(ports).equals("wg0 51823 wrdev 51820\n"));
-    }
-
-    @Test
-    @Order(12)
     void teardownRemovesTheSocketsThatTheTunnelsCannot() {
         entry.stopAgent("TERM");
         entry.machine()

@@ -182,6 +182,7 @@ final class DeviceTest {
 
     @Test
     @Order(3)
+    @Tag("long")
     void aFirewallThatDropsItsPacketsIsReported() {
         gateway.machine()
                 .sh(
@@ -297,6 +298,7 @@ final class DeviceTest {
 
     @Test
     @Order(4)
+    @Tag("long")
     void worksOnALanInsideTheOverlayRange() {
         Machine machine = laptop.machine();
         // The LAN hides the containers in its range. It covers the first block, which has the DNS
@@ -315,6 +317,7 @@ final class DeviceTest {
 
     @Test
     @Order(5)
+    @Tag("long")
     void rotationsAndAnAgentRestartLoseNoPacket() {
         laptop.awaitPing(WEB);
         SteadyPing ping = new SteadyPing(laptop.machine(), WEB);
@@ -413,6 +416,7 @@ final class DeviceTest {
     /// The iptables rule stands in for ufw.
     @Test
     @Order(8)
+    @Tag("long")
     void namesResolveAlthoughPort53IsTakenOrTheFailureIsReported() {
         Machine machine = gateway.machine();
         laptop.up(file);
@@ -453,6 +457,7 @@ final class DeviceTest {
 
     @Test
     @Order(9)
+    @Tag("long")
     void theFileSurvivesARebootAndTeardownRemovesTheInterface() {
         laptop.up(file);
         laptop.awaitPing(WEB);

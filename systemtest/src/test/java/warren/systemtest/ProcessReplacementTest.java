@@ -31,6 +31,22 @@ final class ProcessReplacementTest {
     @AutoClose private final Lan home = new Lan(1);
     @AutoClose private final Lan office = new Lan(1);
 
+    /// Each tunnel needs a new process, whose port the other tunnel still holds.
+    @Test
+    void theTwoTunnelsCanSwapTheirPorts() {
+        WarrenNode node = Dist.node(internet, "gateway", 1);
+        node.init();
+        node.warren("device", "add", "laptop").orFail();
+
+        node.configure("port = 51823", "device-port = 51820");
+        node.upgrade(Dist.launcher());
+
+        String ports = "wg show all listen-port | sort | xargs";
+        node.await(
+                "the ports are swapped",
+                _ -> node.machine().sh(ports).equals("wg0 51823 wrdev 51820\n"));
+    }
+
     @Test
     void replacesEachOutdatedProcessOnce() {
         WarrenNode a = new WarrenNode(home.machine("a", 2), release("3e15212"));

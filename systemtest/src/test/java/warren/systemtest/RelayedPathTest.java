@@ -86,6 +86,7 @@ final class RelayedPathTest {
     }
 
     @Test
+    @Tag("long")
     void killedRelayRecoversAllSessions() {
         WarrenNode relay = relay();
         assertRecovers(
@@ -98,6 +99,18 @@ final class RelayedPathTest {
     }
 
     @Test
+    @Tag("long")
+    void theRelayReturnsAfterItsDirectoryIsDeleted() {
+        WarrenNode relay = relay();
+        String socket = "ss -Hulne4 sport = 51822 | grep -o 'ino:[0-9]*' | sort";
+        String before = relay.machine().sh(socket);
+        relay.machine().sh("mv /run/warren/relay /run/deleted; rm -r /run/deleted");
+        relay.await(
+                "a new relay runs", _ -> !List.of("", before).contains(relay.machine().sh(socket)));
+    }
+
+    @Test
+    @Tag("long")
     void secondRelayReplacesADeadOne() {
         WarrenNode relay = relay();
         int host = relay == c ? 3 : 4;
@@ -109,6 +122,7 @@ final class RelayedPathTest {
     }
 
     @Test
+    @Tag("long")
     void recoversAfterNatReset() {
         relay();
         assertRecovers(
@@ -116,6 +130,7 @@ final class RelayedPathTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeMovesToAnotherAddress() {
         relay();
         assertRecovers(

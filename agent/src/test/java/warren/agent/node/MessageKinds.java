@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /// The kinds of messages that a test has yet to deliver. Where the product has a type for each
-/// kind,
-/// a new kind fails the test until the test sends it.
+/// kind, a new kind fails the test until the test sends it.
 public final class MessageKinds {
     private final Set<Object> missing = new HashSet<>();
 

@@ -52,6 +52,7 @@ class OverloadTest {
     /// A short buffer turns the overload into loss, and a long one into delay.
     @ParameterizedTest
     @CsvSource({"35, 300", "60, 3000"})
+    @Tag("long")
     void aCongestedLinkToOneNodeRecovers(int packetsPerSecond, int bufferMillis)
             throws IOException {
         MemoryHost node = agents.any().host();
