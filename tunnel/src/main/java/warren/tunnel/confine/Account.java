@@ -43,7 +43,8 @@ record Account(int uid, int gid) {
             if (fields[NAME].equals(role.userName())
                     && account.uid > 0
                     && account.gid > 0
-                    && countUsers(passwd, account.uid) == 1) {
+                    && countUsers(passwd, ID, account.uid) == 1
+                    && countUsers(passwd, GROUP_ID, account.gid) == 1) {
                 return account;
             }
             taken.add(account.uid);
@@ -63,8 +64,8 @@ record Account(int uid, int gid) {
                 "it has no user; run `useradd --system --user-group " + role.userName() + "`");
     }
 
-    private static long countUsers(List<String> passwd, int uid) {
-        return passwd.stream().filter(it -> id(it.split(":", -1), ID) == uid).count();
+    private static long countUsers(List<String> passwd, int field, int value) {
+        return passwd.stream().filter(it -> id(it.split(":", -1), field) == value).count();
     }
 
     /// Returns -1 for a line without that number, such as a comment.

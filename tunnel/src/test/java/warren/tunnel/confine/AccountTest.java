@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class AccountTest {
     @Test
@@ -44,9 +46,10 @@ final class AccountTest {
         assertTrue(e.getMessage().contains("useradd"), e.getMessage());
     }
 
-    @Test
-    void ignoresAnAccountThatSharesItsId() throws IOException {
-        List<String> passwd = List.of("warren-relay:x:881:881", "warren-tunnel:x:881:882");
+    @ParameterizedTest
+    @ValueSource(strings = {"warren-tunnel:x:881:882", "warren-tunnel:x:882:881"})
+    void ignoresAnAccountThatSharesItsUserOrGroupId(String other) throws IOException {
+        List<String> passwd = List.of("warren-relay:x:881:881", other);
         assertEquals(new Account(65522, 65522), Account.choose(Role.RELAY, passwd, List.of()));
     }
 }
