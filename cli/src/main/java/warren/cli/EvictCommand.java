@@ -51,12 +51,18 @@ final class EvictCommand {
         } else {
             console.out().println("evicted " + evicted.name() + " (" + evicted.id() + ")");
             if (!status.waiting().isEmpty()) {
+                String outlook =
+                        arguments.has(FORCE) ? "" : "; they will be notified when they reconnect";
                 console.out()
                         .println(
                                 "not yet notified: "
                                         + SecretProgress.names(status.waiting())
-                                        + "; they will be notified when they reconnect");
+                                        + outlook);
             }
+        }
+        if (arguments.has(FORCE)) {
+            console.warn(
+                    "if this node really was evicted, the cluster ignores this eviction, and `warren status` here stops reporting `evicted`; check `warren peers` on a node that you trust");
         }
         SecretLockouts.warnAfterRotation(console);
         warnOfForgotten(console);

@@ -100,9 +100,11 @@ final class SecretCommandsTest {
     @Test
     void aForcedEvictionUsesItsOwnRoute() {
         agent.answer("/v1/evict/force", 200, "{\"name\":\"bad\",\"id\":\"bb\"}");
-        agent.answer("/v1/secret", 200, DONE);
+        agent.answer("/v1/secret", 200, IN_PROGRESS);
         assertEquals(1, warren("evict", "bad", "--yes"));
-        assertEquals(0, warren("evict", "bad", "--yes", "--force"));
+        assertEquals(0, warren("evict", "bad", "--yes", "--force", "--timeout", "0"));
+        assertTrue(text(err).contains("if this node really was evicted"), text(err));
+        assertFalse(text(out).contains("will be notified"), text(out));
     }
 
     @Test
