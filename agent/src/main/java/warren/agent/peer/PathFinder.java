@@ -380,6 +380,10 @@ final class PathFinder {
         boolean anyMoved = false;
         for (Peer peer : peers.values()) {
             peer.path().update(peer.endpoints(), selector.relaysTo(self, peer), nowNanos);
+            NodeId relay = peer.summary().relay();
+            if (relay != null && !peers.containsKey(relay)) {
+                peer.path().relayDeparted(nowNanos);
+            }
             Endpoint moved = selector.movedRelay(peer);
             if (moved != null && peer.endpoints().alive()) {
                 peer.path().fallBackTo(moved, nowNanos);

@@ -100,7 +100,8 @@ final class PeerPath {
     private final FailedEndpoints failed = new FailedEndpoints();
     private final Fallbacks fallbacks = new Fallbacks(failed);
 
-    /// Whether the endpoint in use has failed its check. It stays lost, whatever else arrives.
+    /// Whether the endpoint in use has failed its check, or is the relay of a former member.
+    /// It stays lost, whatever else arrives.
     private boolean broken;
 
     private @Nullable Trial trial;
@@ -249,11 +250,23 @@ final class PeerPath {
             fallBackTo(trial.previous(), nowNanos);
         } else if (current != null && reason.blamesPath() && !PathKind.isConnection(kind())) {
             failed.failed(current, reason, false, nowNanos);
-            lostNanos = lost ? lostNanos : nowNanos;
-            lost = true;
-            broken = true;
-            startAttempt(isRelayed(), nowNanos);
+            giveUpCurrent(nowNanos);
         }
+    }
+
+    /// Notes that the relay in use is no longer a member. An evicted machine may keep forwarding,
+    /// but should not see the traffic. The traffic stays there only while no other relay is usable.
+    void relayDeparted(long nowNanos) {
+        if (!broken && !fallbacks.relays().isEmpty() && !fallbacks.relays().contains(current)) {
+            giveUpCurrent(nowNanos);
+        }
+    }
+
+    private void giveUpCurrent(long nowNanos) {
+        lostNanos = lost ? lostNanos : nowNanos;
+        lost = true;
+        broken = true;
+        startAttempt(isRelayed(), nowNanos);
     }
 
     /// Notes that an endpoint was left while it was failing its check.

@@ -2,6 +2,7 @@
 package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -14,6 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.map.SelectedPath;
 import warren.cluster.node.FastCurves;
 
 /// Many nodes, half of them behind NATs, find their paths on virtual time. More of them with
@@ -78,5 +82,38 @@ class PathSimulationTest {
                         .formatted(NODES, relayed, first, then);
         System.out.println(cost);
         assertTrue(relayed > 0 && first < MOST_AT_FIRST && then < MOST, cost);
+    }
+
+    /// One end may never move by itself, because it runs an earlier release.
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void trafficLeavesAnEvictedRelay(boolean aKnows, boolean bKnows) {
+        SimulatedPaths a = internet.addAtRandom(SimulatedNat.SYMMETRIC);
+        SimulatedPaths b = internet.addAtRandom(SimulatedNat.SYMMETRIC);
+        internet.addAtRandom(SimulatedNat.NONE);
+        internet.addAtRandom(SimulatedNat.NONE);
+        a.talkTo(b);
+        internet.pass(TimeUnit.MINUTES.toNanos(1) + internet.jitter(TimeUnit.MINUTES.toNanos(1)));
+        SimulatedPaths evicted = relay(a, b);
+
+        if (aKnows) {
+            internet.announceEviction(a, evicted);
+        }
+        if (bKnows) {
+            internet.announceEviction(b, evicted);
+        }
+
+        for (int second = 1; second <= 60; second++) {
+            internet.pass(TimeUnit.SECONDS.toNanos(1));
+            assertTrue(a.reaches(b), "at second " + second);
+            if (second >= 5) {
+                assertNotEquals(evicted, relay(a, b), "at second " + second);
+                assertNotEquals(evicted, relay(b, a), "at second " + second);
+            }
+        }
+    }
+
+    private SimulatedPaths relay(SimulatedPaths from, SimulatedPaths to) {
+        return internet.node(((SelectedPath.Relayed) from.path(to)).by().low());
     }
 }

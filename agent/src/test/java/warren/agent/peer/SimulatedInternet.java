@@ -3,10 +3,12 @@ package warren.agent.peer;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -32,6 +34,7 @@ final class SimulatedInternet {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final List<SimulatedPaths> nodes = new ArrayList<>();
     private final Map<IpAddress, SimulatedPaths> byAddress = new HashMap<>();
+    private final Set<List<SimulatedPaths>> evictions = new HashSet<>();
     private final Random random;
     private long numbers;
     private long nowNanos;
@@ -83,7 +86,15 @@ final class SimulatedInternet {
 
     /// What the records of all other nodes say.
     List<PeerEndpoints> others(SimulatedPaths self) {
-        return nodes.stream().filter(node -> node != self).map(SimulatedPaths::reach).toList();
+        return nodes.stream()
+                .filter(node -> node != self && !evictions.contains(List.of(self, node)))
+                .map(SimulatedPaths::reach)
+                .toList();
+    }
+
+    /// Tells one node that another, which keeps running, is no longer a member.
+    void announceEviction(SimulatedPaths to, SimulatedPaths evicted) {
+        evictions.add(List.of(to, evicted));
     }
 
     /// Drops packets to a node from an address.

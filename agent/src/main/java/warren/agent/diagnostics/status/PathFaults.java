@@ -5,16 +5,20 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.PathSnapshot;
+import warren.agent.map.SelectedPath;
 import warren.agent.map.TunnelHealth;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.NodeId;
 import warren.control.Finding;
+import warren.tunnel.relay.RelayOptions;
 
-/// Describes paths that reach a running peer, but do not carry its traffic. Pure.
+/// Describes paths that reach a running peer, but do not carry its traffic as they should.
+/// Pure.
 public final class PathFaults {
     private static final int NAMED = 5;
 
@@ -60,6 +64,32 @@ public final class PathFaults {
                 : ProblemCode.NO_ENTRY_POINT.of(
                         "this node has `transport = websocket`, but knows no entry point",
                         "remove that setting and restart the agent" + PeerCause.ENTRY_POINT);
+    }
+
+    /// One finding for each former member, such as an evicted node, that still relays traffic.
+    public static List<Finding> departedRelays(NetworkMap map) {
+        Map<String, List<String>> peers = new TreeMap<>();
+        for (var entry : map.paths().paths().entrySet()) {
+            NodeId id = entry.getKey();
+            if (entry.getValue().selected() instanceof SelectedPath.Relayed path
+                    && map.member(path.by()) == null
+                    && map.carriesTraffic(id)) {
+                peers.computeIfAbsent(path.relay().address().toString(), _ -> new ArrayList<>())
+                        .add(map.name(id));
+            }
+        }
+        return peers.entrySet().stream()
+                .map(it -> departedRelay(it.getKey(), it.getValue()))
+                .toList();
+    }
+
+    private static Finding departedRelay(String address, List<String> peers) {
+        return ProblemCode.NO_RELAY.of(
+                "traffic to %s is relayed by %s, which is no longer a member and can drop it"
+                        .formatted(NameList.of(peers, NAMED), address),
+                "make sure that a member has a public address, `relay = on`, and UDP "
+                        + RelayOptions.PORT
+                        + " open");
     }
 
     /// One finding for each kind of fault that keeps peers on a relay or on WebSocket.
