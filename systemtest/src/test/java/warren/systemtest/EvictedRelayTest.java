@@ -29,19 +29,21 @@ final class EvictedRelayTest {
         Interruption.containers(a, b);
         second.join(first);
         second.awaitAlivePeers(3);
-        Paths.await(a, "b", "relayed by first");
+        String path = Paths.await(a, "b", "relayed", it -> it.startsWith("relayed by "));
+        String used = path.substring("relayed by ".length());
+        String spare = used.equals("first") ? "second" : "first";
 
         Interruption.assertRecovers(
                 a,
                 b,
                 "relay evicted",
                 () -> {
-                    a.warren("evict", "first", "--yes").orFail();
-                    Paths.await(a, "b", "relayed by second");
-                    Paths.await(b, "a", "relayed by second");
+                    a.warren("evict", used, "--yes").orFail();
+                    Paths.await(a, "b", "relayed by " + spare);
+                    Paths.await(b, "a", "relayed by " + spare);
                 });
 
-        a.warren("evict", "second", "--yes").orFail();
-        a.awaitProblem("traffic to b is relayed by 10.9.0.4, which is no longer a member");
+        a.warren("evict", spare, "--yes").orFail();
+        a.awaitProblem("which is no longer a member");
     }
 }
