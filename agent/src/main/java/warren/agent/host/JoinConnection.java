@@ -3,6 +3,7 @@ package warren.agent.host;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// A joining node's connection to a member. Reads fail once the time limit of a join exchange has
@@ -12,4 +13,11 @@ public interface JoinConnection extends Closeable {
 
     /// Waits for the next bytes; null at the end of the stream.
     byte @Nullable [] read() throws IOException;
+
+    /// Ends the connection without sending data, and returns whether the member has failed to close
+    /// its end in time. The kernel accepts TCP connections even for a frozen agent. Other kinds of
+    /// connection cannot tell, and return false.
+    default boolean isUnattended(Duration timeout) throws IOException {
+        return false;
+    }
 }

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,18 @@ final class TcpJoinConnection implements JoinConnection {
         socket.setSoTimeout((int) millis);
         int read = socket.getInputStream().read(chunk);
         return read < 0 ? null : Arrays.copyOf(chunk, read);
+    }
+
+    @Override
+    public boolean isUnattended(Duration timeout) throws IOException {
+        socket.shutdownOutput();
+        socket.setSoTimeout((int) timeout.toMillis());
+        try {
+            int _ = socket.getInputStream().read();
+            return false;
+        } catch (SocketTimeoutException _) {
+            return true;
+        }
     }
 
     @Override

@@ -2,14 +2,17 @@
 package warren.agent.peer;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.HostNetwork;
+import warren.cluster.node.BoundedMap;
 import warren.cluster.probe.MtuSearch;
 import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
@@ -40,8 +43,9 @@ final class ProbeSession {
     /// The sizes of the unanswered probes, by counter.
     private final Map<Long, Integer> pending = new HashMap<>();
 
-    /// The last diagnostic probe's counter, and whether it was answered.
-    private long testCounter;
+    /// The counters of the unanswered diagnostic probes. On a slow path, the next probe may be
+    /// sent before the reply arrives.
+    private final Set<Long> testCounters = Collections.newSetFromMap(BoundedMap.byAge(64));
 
     private AtomicBoolean testReply = new AtomicBoolean();
 
@@ -186,13 +190,13 @@ final class ProbeSession {
     /// Returns a flag that is set when the probe with this counter is answered. Concurrent tests
     /// share it.
     AtomicBoolean expectReply(long counter) {
-        testCounter = counter;
+        testCounters.add(counter);
         testReply = testReply.get() ? new AtomicBoolean() : testReply;
         return testReply;
     }
 
     void answered(Probe answer, long nowNanos) {
-        if (answer.counter() == testCounter) {
+        if (testCounters.remove(answer.counter())) {
             testReply.set(true);
         }
         Integer size = pending.remove(answer.counter());

@@ -2,12 +2,15 @@
 package warren.agent.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
@@ -46,6 +49,19 @@ class JoinListenerTest {
         } finally {
             log.setFilter(null);
             log.setLevel(null);
+        }
+    }
+
+    @Test
+    void aPortIsUnattendedUntilTheListenerAcceptsConnections() throws Exception {
+        try (var server = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"));
+                var early = TcpJoinConnection.open(server.getInetAddress(), server.getLocalPort());
+                var late = TcpJoinConnection.open(server.getInetAddress(), server.getLocalPort())) {
+            assertTrue(early.isUnattended(Duration.ofMillis(50)));
+
+            try (var _ = JoinListener.start(server, new Overloaded())) {
+                assertFalse(late.isUnattended(Duration.ofMinutes(1)));
+            }
         }
     }
 }

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +39,7 @@ class SlowPathTest {
 
     @BeforeEach
     void twoNodes() throws IOException {
-        agents = new Agents(directory, 7);
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
         a = agents.init("a");
         b = agents.join("b", a);
         agents.pass(Duration.ofSeconds(5));
@@ -82,6 +84,21 @@ class SlowPathTest {
             agents.pass(Duration.ofSeconds(1));
             assertEquals(List.of(), a.diagnoses(), "second " + second);
         }
+    }
+
+    @Test
+    void aLateReplyToAProbeIsNotTakenForBlockedUdp() {
+        slowDown(2000, 10);
+        agents.network().filterTunnels(0);
+        agents.network().blockTcp();
+        Set<String> codes = new TreeSet<>();
+        for (int i = 0; i < 20; i++) {
+            agents.pass(Duration.ofSeconds(3));
+            a.diagnoses().forEach(it -> codes.add(it.code()));
+        }
+
+        codes.remove("peer-unreachable"); // until the path has been checked
+        assertEquals(Set.of("tunnel-filtered"), codes);
     }
 
     @Test

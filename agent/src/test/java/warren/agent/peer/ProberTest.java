@@ -2,15 +2,19 @@
 package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.host.ProbeSocket;
 import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -59,5 +63,18 @@ class ProberTest {
 
         @Override
         public void close() {}
+    }
+
+    @Test
+    void theReplyToATestCountsAfterTheNextTestHasStarted() {
+        var session = new ProbeSession(PUBLIC, null, 0);
+        var first = session.expectReply(1);
+        var second = session.expectReply(3);
+
+        session.answered(new Probe(Probe.LENGTH, 2, null), 0);
+        assertFalse(first.get(), "that probe may have taken another path");
+        session.answered(new Probe(Probe.LENGTH, 1, null), 0);
+        assertTrue(first.get() && second.get());
+        assertFalse(session.expectReply(4).get());
     }
 }

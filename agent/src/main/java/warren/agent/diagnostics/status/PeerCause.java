@@ -190,7 +190,15 @@ record PeerCause(
                 when(onlyProbes, PEER_UNREACHABLE, silence())
                         .because("its agent runs and UDP passes, and " + UNKNOWN)
                         .fix("ask again in 15 s, when the path has been checked", "warren status")
-                        .fix(true, doctor()));
+                        .fix(true, doctor()),
+                when(
+                                isSilent() && has(Fact.JOIN_PORT_UNATTENDED) && !othersReach(),
+                                PEER_AGENT_DOWN,
+                                "the agent of " + silence())
+                        .because(
+                                "its host accepts connections to the join port, but no program handles them")
+                        .fix("check whether the agent on " + name() + " hangs", "warren status")
+                        .fix("if the agent hangs, restart it", "systemctl restart warren"));
     }
 
     private List<CauseRow> blockedPath() {

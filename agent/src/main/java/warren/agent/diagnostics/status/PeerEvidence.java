@@ -53,6 +53,8 @@ public record PeerEvidence(
         LOSSY,
         JOIN_PORT_OPEN,
         JOIN_PORT_REFUSED,
+        /// The join port is open, but no program handles the connection.
+        JOIN_PORT_UNATTENDED,
         /// The peer's WireGuard packets still arrive here, long after the peer stopped answering.
         STILL_SENDING,
         /// The path is a WebSocket connection from end to end.

@@ -25,6 +25,7 @@ import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
 import warren.agent.feature.NodeCore;
+import warren.agent.host.JoinConnection;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
@@ -48,11 +49,18 @@ import warren.control.api.Diagnosis;
 import warren.control.api.SideDetail;
 import warren.net.IpAddress;
 
-/// Gathers [PeerEvidence]. Thread-safe; blocks for 1.5 to 2.5 s if a peer is known to be silent,
+/// Gathers [PeerEvidence]. Thread-safe; blocks for 1.5 to 3 s if a peer is known to be silent,
 /// and longer if its path may be slow (see [DiagnosticClient#timeout]).
 public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client, int tunnelPort) {
     /// If the peer's agent answers within this time, the other tests are skipped.
     private static final Duration QUICK = Duration.ofMillis(200);
+
+    /// The timeout of the tests outside the tunnel. A silent tunnel gives no round trip to derive
+    /// a timeout from, so this allows for a slow path.
+    private static final Duration UNDERLAY_TIMEOUT = Duration.ofSeconds(3);
+
+    /// A running agent closes an unused connection to its join port within this time.
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /// Longer than the timeouts of the requests, which normally end a test.
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(12);
@@ -86,6 +94,7 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
     private PeerEvidence testOnce(
             SilentPeer silentPeer, @Nullable IpAddress target, Set<Fact> known) {
         Member peer = silentPeer.member();
+        long startNanos = core.host().nanoTime();
         Tests tests = new Tests();
         Set<Fact> facts = tests.facts;
         facts.addAll(known);
@@ -112,18 +121,40 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
             AsyncResult.await(core.host(), List.of(tests.forwarded), TEST_TIMEOUT);
             remote = tests.forwarded.value();
         }
+        boolean othersReach = remote != null;
+        core.host()
+                .await(
+                        () -> !tests.expectLateResult(othersReach),
+                        QUICK.toNanos(),
+                        startNanos + UNDERLAY_TIMEOUT.toNanos() - core.host().nanoTime());
         return evidence(silentPeer, tests, remote);
     }
 
-    /// The tests of one peer, and their results so far. Other threads change only the two sets.
+    /// The tests of one peer, and their results so far. Other threads change only the sets.
     private static final class Tests {
         final Set<Fact> facts = ConcurrentHashMap.newKeySet();
         final Set<String> unresolved = new ConcurrentSkipListSet<>();
+        final Set<HostPort> closing = ConcurrentHashMap.newKeySet();
         final List<AsyncResult<?>> running = new ArrayList<>();
         Supplier<@Nullable Boolean> probe = () -> null;
         @Nullable AsyncResult<PathEnd> forwarded;
         @Nullable Diagnosis route;
         @Nullable Diagnosis detour;
+
+        /// Whether the peer's tunnel is silent, and a test outside the tunnel may still say why.
+        boolean expectLateResult(boolean othersReach) {
+            if (hasAny(Fact.AGENT_REPLY, Fact.PING_REPLY)) {
+                return false;
+            }
+            boolean runs = othersReach || hasAny(Fact.STILL_SENDING, Fact.FILTERED);
+            // The probe was sent first, so its reply would have arrived before the reply over TCP.
+            boolean overtaken = hasAny(Fact.JOIN_PORT_OPEN, Fact.JOIN_PORT_REFUSED);
+            return !closing.isEmpty() || (runs && !overtaken && Boolean.FALSE.equals(probe.get()));
+        }
+
+        private boolean hasAny(Fact... wanted) {
+            return !Collections.disjoint(facts, List.of(wanted));
+        }
     }
 
     private void start(Tests tests, BooleanSupplier test) {
@@ -175,7 +206,7 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
                             && RestrictedNetworks.mayRouterRefuse(
                                     peer.record().content(), at.address(), firewalled);
             if (!shared.isAnothers(at)) {
-                start(tests, () -> tests.facts.addAll(connect(at, viaRouter)));
+                start(tests, () -> testJoinPort(at, viaRouter, tests));
             }
         }
     }
@@ -343,14 +374,22 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
         }
     }
 
-    private Set<Fact> connect(HostPort at, boolean viaRouter) {
-        try {
-            core.host().dial(at.address().toInetAddress(), at.port()).close();
-            return Set.of(Fact.JOIN_PORT_OPEN);
+    /// Returns whether the test has added a fact about a refused or unattended port.
+    private boolean testJoinPort(HostPort at, boolean viaRouter, Tests tests) {
+        long startNanos = core.host().nanoTime();
+        try (JoinConnection connection =
+                core.host().dial(at.address().toInetAddress(), at.port())) {
+            tests.closing.add(at);
+            tests.facts.add(Fact.JOIN_PORT_OPEN);
+            long roundTripNanos = core.host().nanoTime() - startNanos;
+            return connection.isUnattended(CLOSE_TIMEOUT.plusNanos(roundTripNanos))
+                    && tests.facts.add(Fact.JOIN_PORT_UNATTENDED);
         } catch (ConnectException _) {
-            return viaRouter ? Set.of() : Set.of(Fact.JOIN_PORT_REFUSED);
+            return !viaRouter && tests.facts.add(Fact.JOIN_PORT_REFUSED);
         } catch (IOException _) {
-            return Set.of();
+            return false;
+        } finally {
+            tests.closing.remove(at);
         }
     }
 

@@ -63,4 +63,18 @@ final class PeerCauseTest {
             assertFalse(clone.remedy().contains("remove"), clone::line);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PROBE_LOST, peer-agent-down",
+        "PROBE_LOST STILL_SENDING, peer-agent-down",
+        "PROBE_LOST others, udp-blocked",
+        "PROBE_REPLY FILTERED, tunnel-filtered"
+    })
+    void anUnattendedJoinPortMeansAFrozenAgentUnlessTheAgentAnswers(String facts, String code) {
+        assertEquals(
+                code,
+                StatusSamples.cause("JOIN_PORT_OPEN JOIN_PORT_UNATTENDED " + facts, List.of())
+                        .code());
+    }
 }

@@ -58,6 +58,7 @@ public final class StatusSamples {
                         "others hears",
                         "others",
                         "JOIN_PORT_OPEN",
+                        "JOIN_PORT_OPEN JOIN_PORT_UNATTENDED",
                         "JOIN_PORT_REFUSED")
                 .forEach(facts -> all.add(cause(facts, List.of())));
         return all;
