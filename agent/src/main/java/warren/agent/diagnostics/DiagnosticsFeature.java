@@ -76,10 +76,10 @@ public final class DiagnosticsFeature implements Feature {
         var transport = new DiagnosticTransport(host, core.socket(), this::handle);
         var client = new DiagnosticClient(host, map, gossip, paths, transport);
         var ownPorts = new PortInspector(host, map, names, admissions, core.config().served());
-        var ports = new PortChecks(map, names, client, ownPorts);
+        var targets = new TargetResolver(map, gossip, names);
+        var ports = new PortChecks(targets, client, ownPorts);
         this.ruleList = new RuleList(host, map, names, client);
         PathEndInspector inspector = new PathEndInspector(host, map, paths, hostChecks, devices);
-        var targets = new TargetResolver(map, gossip, names);
         var placements = new Placements(client, targets, docker::networkMode);
         PeerTester tester = new PeerTester(core, paths, client, core.config().tunnelPort());
         this.health = new HealthAssessor(core, paths, hostChecks, tester);

@@ -35,6 +35,7 @@ import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.Status;
+import warren.control.api.PathInfo;
 import warren.control.api.PeerDetail;
 import warren.control.api.StatusDetail;
 import warren.net.PeerState;
@@ -164,6 +165,14 @@ public record StatusReport(
     public PeerSummary peer(Member member) {
         Contact contact = currentContacts().apply(member.id());
         return PeerSummary.of(core.map().get(), member, contact, core.host().instant());
+    }
+
+    /// The path to a peer. Reads the tunnel's counters only if the last reading shows no session.
+    public PathInfo path(Member member) {
+        NetworkMap now = core.map().get();
+        PeerSummary known =
+                PeerSummary.of(now, member, paths.contact(member.id()), core.host().instant());
+        return (known.path() != null ? known : peer(member)).pathInfo(now);
     }
 
     private Function<NodeId, Contact> currentContacts() {

@@ -19,15 +19,12 @@ import warren.agent.diagnostics.status.PeerEvidence;
 import warren.agent.diagnostics.status.PeerTester;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.host.Host;
-import warren.agent.kernel.HostNetwork;
 import warren.agent.map.LiveMap;
 import warren.agent.map.SelectedPath;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
-import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.control.api.Diagnosis;
-import warren.control.api.PathInfo;
 import warren.net.IpAddress;
 
 /// Tries one connection that starts on this node, and gathers the facts for its [PathVerdict].
@@ -47,69 +44,101 @@ public record PathTester(
     /// Allows for a destination whose round trip Warren does not measure, such as a device.
     private static final Duration SECOND_TIMEOUT = Duration.ofMillis(3200);
 
-    /// The length of the IPv6 and UDP headers.
-    private static final int HEADERS = 48;
-
     /// Far longer than the timeouts of the tests, which normally end a wait.
     static final Duration LIMIT = Duration.ofSeconds(90);
+
+    /// See [PathVerdict] for the components.
+    private record Facts(Reply reply, PortChecks.State port, PathState path, boolean pings) {
+        /// Whether the tunnel works, and the configuration permits the connection.
+        boolean isOpen(Connection connection) {
+            return path.connected() && !port.forbids(connection);
+        }
+    }
 
     /// @param thorough whether to inspect both ends even if the connection works
     WhyReport test(Connection connection, boolean thorough) throws IOException {
         Member peer = connection.to().node();
         var tester = new ConnectionTester(host, client, connection, container(connection.from()));
+        Facts first = firstAttempt(tester, thorough);
+        boolean open = first.isOpen(connection);
+        Facts facts = open ? followUp(tester, first) : first;
+        Reply reply = facts.reply;
+        if (reply.is(Reply.Kind.REFUSED) && !connection.hasPort()) {
+            reply = reply.withoutPort(facts.port.listener() == null && facts.path.fault() == null);
+        }
+        TransferTester.Result transfers =
+                new TransferTester(map, tester, reply, facts.path)
+                        .test(admitsPing(connection, facts.port), open);
+        return new PathVerdict(
+                        connection,
+                        reply,
+                        facts.port,
+                        facts.path,
+                        facts.pings,
+                        transfers.stall(),
+                        peer == null ? null : report.path(peer),
+                        transfers.size())
+                .report(map.get().own().name(), peer == null ? null : slow(peer, reply));
+    }
+
+    /// Tries the connection, and inspects the port and the path unless the outcome is clear.
+    private Facts firstAttempt(ConnectionTester tester, boolean thorough) throws IOException {
+        Connection connection = tester.connection();
+        Member peer = connection.to().node();
         // Without a port, the access rule decides what to send.
         PortChecks.State rule =
                 connection.hasPort() ? PortChecks.State.NOTHING_KNOWN : ports.check(connection);
-        AsyncResult<Reply> first = client.async(() -> attempt(tester, rule, FIRST_TIMEOUT));
+        AsyncResult<Reply> reply = client.async(() -> attempt(tester, rule, FIRST_TIMEOUT));
         boolean suspected =
                 thorough
                         || (peer != null && map.get().tunnelHealth(peer.id()).isFailure())
-                        || !await(first).is(Reply.Kind.ANSWERED);
+                        || !await(reply).is(Reply.Kind.ANSWERED);
         PortChecks.State port = suspected && connection.hasPort() ? ports.check(connection) : rule;
-        boolean forbidden = connection.isolation() != null || port.refusal() != null;
         boolean explained =
-                forbidden || (port.closed() != null && await(first).is(Reply.Kind.REFUSED));
+                port.forbids(connection)
+                        || (port.closed() != null && await(reply).is(Reply.Kind.REFUSED));
         PathState path = suspected && !explained ? inspect(connection) : PathState.WORKING;
         if (port.unasked() != null && path.unasked() == null) {
             port = ports.check(connection); // the destination's agent was only busy
         }
-        Reply reply = await(first);
-        boolean open = path.connected() && !forbidden && port.refusal() == null;
-        boolean pings = false;
-        if (open && (reply.is(Reply.Kind.TIMED_OUT) || reply.is(Reply.Kind.REJECTED))) {
-            // An agent may have just repaired a firewall, and the round trip is now known.
-            var ping = client.async(() -> connection.hasPort() && pings(tester));
-            reply = attempt(tester, port, SECOND_TIMEOUT);
-            if (!reply.is(Reply.Kind.ANSWERED) || path.fault() != null) {
-                pings = await(ping);
-                path = inspect(connection); // both nodes have now counted any dropped packets
-            }
-        } else if (open
-                && connection.isUdp()
+        return new Facts(await(reply), port, path, false);
+    }
+
+    /// Gathers more facts about an open connection that has failed or could not be tried.
+    private Facts followUp(ConnectionTester tester, Facts first) throws IOException {
+        Connection connection = tester.connection();
+        if (first.reply.is(Reply.Kind.TIMED_OUT) || first.reply.is(Reply.Kind.REJECTED)) {
+            return secondAttempt(tester, first);
+        }
+        if (connection.isUdp()
                 && !isDevice(connection.from())
-                && admitsPing(connection, port)) {
-            pings = pings(tester);
-        } else if (open && path.fault() == null && gatewayCanStandIn(connection, port)) {
+                && admitsPing(connection, first.port)) {
+            return new Facts(first.reply, first.port, first.path, pings(tester));
+        }
+        if (first.path.fault() == null && gatewayCanStandIn(connection, first.port)) {
             Reply own = tester.attempt(connection.ports().first(), SECOND_TIMEOUT);
-            pings = own.is(Reply.Kind.ANSWERED) || own.is(Reply.Kind.REFUSED);
-            port = pings ? PortChecks.State.seenFromOutside(connection, own) : port;
+            if (own.is(Reply.Kind.ANSWERED) || own.is(Reply.Kind.REFUSED)) {
+                return new Facts(
+                        first.reply,
+                        PortChecks.State.seenFromOutside(connection, own),
+                        first.path,
+                        true);
+            }
         }
-        if (reply.is(Reply.Kind.REFUSED) && !connection.hasPort()) {
-            reply = reply.withoutPort(port.listener() == null && path.fault() == null);
+        return first;
+    }
+
+    /// An agent may have just repaired a firewall, and the round trip is now known.
+    private Facts secondAttempt(ConnectionTester tester, Facts first) throws IOException {
+        Connection connection = tester.connection();
+        var ping = client.async(() -> connection.hasPort() && pings(tester));
+        Reply reply = attempt(tester, first.port, SECOND_TIMEOUT);
+        if (reply.is(Reply.Kind.ANSWERED) && first.path.fault() == null) {
+            return new Facts(reply, first.port, first.path, false);
         }
-        boolean mayWork = reply.is(Reply.Kind.ANSWERED) || (open && reply.is(Reply.Kind.NOT_TRIED));
-        Transfers transfers = transfers(tester, reply, path, admitsPing(connection, port), mayWork);
-        PathInfo route = peer == null ? null : report.peer(peer).pathInfo(map.get());
-        return new PathVerdict(
-                        connection,
-                        reply,
-                        port,
-                        path,
-                        pings,
-                        transfers.stall,
-                        route,
-                        transfers.size)
-                .report(map.get().own().name(), peer == null ? null : slow(peer, reply));
+        boolean pings = await(ping);
+        // Both nodes have now counted any dropped packets.
+        return new Facts(reply, first.port, inspect(connection), pings);
     }
 
     /// Whether this node's own attempt improves the prediction for its device. The destination must
@@ -152,30 +181,6 @@ public record PathTester(
                 : reply;
     }
 
-    /// See [PathVerdict] for the components.
-    private record Transfers(@Nullable Integer size, @Nullable Diagnosis stall) {}
-
-    /// Tests whether the path carries more than the small packets of a handshake.
-    private Transfers transfers(
-            ConnectionTester tester,
-            Reply reply,
-            PathState path,
-            boolean admitsPing,
-            boolean mayWork) {
-        Member peer = tester.connection().to().node();
-        int mtu = peer == null ? map.get().mtu() : map.get().mtu(peer.id());
-        if (!tester.connection().address().isV4()) {
-            mtu = Math.max(mtu, HostNetwork.MIN_MTU); // whatever the path MTU
-        }
-        Integer size =
-                reply.is(Reply.Kind.ANSWERED) && admitsPing ? tester.passingSize(mtu, reply) : null;
-        Diagnosis stall = reportedStall(tester, reply, path, size);
-        if (stall == null && mayWork && peer != null && !Objects.equals(size, mtu)) {
-            stall = blackHole(peer, mtu, path);
-        }
-        return new Transfers(size, stall);
-    }
-
     private static boolean pings(ConnectionTester tester) {
         return tester.attempt(0, FIRST_TIMEOUT).is(Reply.Kind.ANSWERED);
     }
@@ -197,41 +202,6 @@ public record PathTester(
         SelectedPath path = map.get().path(evidence.id());
         return PathState.remote(
                 connection, own, found, evidence, path != null && path.isIndirect());
-    }
-
-    /// A report that the path loses most packets, or all large packets. If the destination has
-    /// answered, its own replies must confirm the report.
-    private @Nullable Diagnosis reportedStall(
-            ConnectionTester tester, Reply reply, PathState path, @Nullable Integer size) {
-        Member peer = tester.connection().to().node();
-        Diagnosis tunnel =
-                peer != null && map.get().tunnelHealth(peer.id()).losesSome()
-                        ? path.silence()
-                        : null;
-        Diagnosis suspected = tunnel != null ? tunnel : path.fault(ProblemCode.DEVICE_UNREACHABLE);
-        if (suspected == null || !reply.is(Reply.Kind.ANSWERED)) {
-            return tunnel;
-        }
-        int replies = tester.burstReplies(reply);
-        if (replies == 0) {
-            return tunnel; // the destination ignores pings, which is no fault
-        }
-        return size == null || replies <= ConnectionTester.BURST / 2 ? suspected : null;
-    }
-
-    /// Tests large packets between the nodes, because the destination has answered no large ping.
-    private @Nullable Diagnosis blackHole(Member peer, int size, PathState path) {
-        boolean agent = path.unasked() == null;
-        boolean passes =
-                !path.connected()
-                        || (agent
-                                && client.echoes(
-                                        peer, size - HEADERS, DiagnosticClient.REQUEST_TIMEOUT))
-                        || host.answersLargePings(
-                                peer.address(),
-                                size,
-                                client.timeout(peer, DiagnosticClient.PING_TIMEOUT));
-        return passes ? null : PathProblems.blackHole(peer.record().name(), size, agent);
     }
 
     /// A single slow reply may have waited for a handshake or a retransmission, so the round trip

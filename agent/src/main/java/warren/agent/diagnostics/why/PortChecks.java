@@ -7,13 +7,10 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Steps;
-import warren.agent.map.LiveMap;
-import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
-import warren.cluster.node.NodeId;
 import warren.control.MemberQuestion;
 import warren.control.Message;
 import warren.control.Step;
@@ -23,7 +20,7 @@ import warren.net.IpAddress;
 
 /// Asks the destination's node whether its rules admit a connection, and whether anything listens.
 /// Thread-safe; blocks until that node answers.
-public record PortChecks(LiveMap map, Names names, DiagnosticClient client, PortInspector local) {
+public record PortChecks(TargetResolver targets, DiagnosticClient client, PortInspector local) {
 
     /// See [PortDetail] for the other components.
     ///
@@ -54,6 +51,11 @@ public record PortChecks(LiveMap map, Names names, DiagnosticClient client, Port
             return rule == null || rule.findings().isEmpty() ? null : rule.findings().getFirst();
         }
 
+        /// Whether isolation or the rule forbids the connection.
+        boolean forbids(Connection connection) {
+            return connection.isolation() != null || refusal() != null;
+        }
+
         /// Whether there is a rule that is known to admit the connection.
         boolean admits() {
             return rule != null && rule.state() == Step.State.GOOD;
@@ -61,8 +63,8 @@ public record PortChecks(LiveMap map, Names names, DiagnosticClient client, Port
     }
 
     boolean hasRule(Connection connection) {
-        IpAddress ipv4 = map.get().ipv4(connection.address());
-        return ipv4 != null && names.withRules().contains(ipv4);
+        IpAddress ipv4 = targets.map().get().ipv4(connection.address());
+        return ipv4 != null && targets.names().withRules().contains(ipv4);
     }
 
     State check(Connection connection) {
@@ -98,8 +100,8 @@ public record PortChecks(LiveMap map, Names names, DiagnosticClient client, Port
 
     private @Nullable PortDetail ask(Connection connection) {
         Target from = connection.from();
-        NodeId origin = from.node() == null ? map.get().own().id() : from.node().id();
-        String sender = Objects.toString(from.workload(), origin.toString());
+
+        String sender = Objects.toString(from.workload(), targets.nodeId(from).toString());
         String destination = connection.address() + " " + connection.ports();
         Member node = connection.to().node();
         try {

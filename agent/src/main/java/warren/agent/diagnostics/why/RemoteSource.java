@@ -89,8 +89,7 @@ record RemoteSource(
             Connection connection, Reply reply, Replicas.Work<Connection, PathState> paths)
             throws IOException {
         PortChecks.State port = ports.check(connection);
-        boolean forbidden = connection.isolation() != null || port.refusal() != null;
-        PathState path = forbidden ? PathState.WORKING : paths.on(connection);
+        PathState path = port.forbids(connection) ? PathState.WORKING : paths.on(connection);
         return new PathVerdict(connection, reply, port, path, false, null, null, null)
                 .report(targets.node(null).name(), null);
     }

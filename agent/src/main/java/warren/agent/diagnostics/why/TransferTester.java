@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.kernel.HostNetwork;
+import warren.agent.map.LiveMap;
+import warren.agent.problem.ProblemCode;
+import warren.cluster.node.Member;
+import warren.control.api.Diagnosis;
+
+/// Tests whether the path of a connection carries more than the small packets of a handshake.
+/// Thread-safe; blocks until the replies or a timeout.
+///
+/// @param reply the result of the attempt to connect
+record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathState path) {
+    /// The length of the IPv6 and UDP headers.
+    private static final int HEADERS = 48;
+
+    /// See [PathVerdict] for the components.
+    record Result(@Nullable Integer size, @Nullable Diagnosis stall) {}
+
+    /// @param open whether the tunnel works, and the configuration permits the connection
+    Result test(boolean admitsPing, boolean open) {
+        boolean mayWork = reply.is(Reply.Kind.ANSWERED) || (open && reply.is(Reply.Kind.NOT_TRIED));
+        Member peer = tester.connection().to().node();
+        int mtu = peer == null ? map.get().mtu() : map.get().mtu(peer.id());
+        if (!tester.connection().address().isV4()) {
+            mtu = Math.max(mtu, HostNetwork.MIN_MTU); // whatever the path MTU
+        }
+        Integer size =
+                reply.is(Reply.Kind.ANSWERED) && admitsPing ? tester.passingSize(mtu, reply) : null;
+        Diagnosis stall = reportedStall(size);
+        if (stall == null && mayWork && peer != null && !Objects.equals(size, mtu)) {
+            stall = blackHole(peer, mtu);
+        }
+        return new Result(size, stall);
+    }
+
+    /// A report that the path loses most packets, or all large packets. If the destination has
+    /// answered, its own replies must confirm the report.
+    private @Nullable Diagnosis reportedStall(@Nullable Integer size) {
+        Member peer = tester.connection().to().node();
+        Diagnosis tunnel =
+                peer != null && map.get().tunnelHealth(peer.id()).losesSome()
+                        ? path.silence()
+                        : null;
+        Diagnosis suspected = tunnel != null ? tunnel : path.fault(ProblemCode.DEVICE_UNREACHABLE);
+        if (suspected == null || !reply.is(Reply.Kind.ANSWERED)) {
+            return tunnel;
+        }
+        int replies = tester.burstReplies(reply);
+        if (replies == 0) {
+            return tunnel; // the destination ignores pings, which is no fault
+        }
+        return size == null || replies <= ConnectionTester.BURST / 2 ? suspected : null;
+    }
+
+    /// Tests large packets between the nodes, because the destination has answered no large ping.
+    private @Nullable Diagnosis blackHole(Member peer, int size) {
+        DiagnosticClient client = tester.client();
+        boolean agent = path.unasked() == null;
+        boolean passes =
+                !path.connected()
+                        || (agent
+                                && client.echoes(
+                                        peer, size - HEADERS, DiagnosticClient.REQUEST_TIMEOUT))
+                        || tester.host()
+                                .answersLargePings(
+                                        peer.address(),
+                                        size,
+                                        client.timeout(peer, DiagnosticClient.PING_TIMEOUT));
+        return passes ? null : PathProblems.blackHole(peer.record().name(), size, agent);
+    }
+}
