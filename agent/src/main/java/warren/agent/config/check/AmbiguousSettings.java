@@ -2,10 +2,10 @@
 package warren.agent.config.check;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
@@ -149,16 +149,27 @@ record AmbiguousSettings(ParsedFile file) {
                         .because(
                                 "Warren uses only `%s = %s`"
                                         .formatted(key, file.values().text(setting)));
-        if (file.values().get(setting) instanceof List<?>) {
-            String all =
-                    file.assignmentsOf(key).stream()
-                            .flatMap(it -> ((List<?>) alone(it).get(setting)).stream())
-                            .map(Object::toString)
-                            .distinct()
-                            .collect(Collectors.joining(", "));
-            found = found.fix("replace these lines with `%s = %s`".formatted(key, all));
+        if (file.values().get(setting) instanceof List<?> used) {
+            List<String> merged = itemsSinceTurnedOff(setting);
+            if (merged.size() > Set.copyOf(used).size()) {
+                String all = String.join(", ", merged);
+                found = found.fix("replace these lines with `%s = %s`".formatted(key, all));
+            }
         }
         return found.fix("keep only the `" + key + "` line that you want");
+    }
+
+    /// The items of the lines that follow the last empty list.
+    private List<String> itemsSinceTurnedOff(Setting<?> setting) {
+        Set<String> items = new LinkedHashSet<>();
+        for (Assignment each : file.assignmentsOf(setting.name())) {
+            List<?> listed = (List<?>) alone(each).get(setting);
+            if (listed.isEmpty()) {
+                items.clear();
+            }
+            listed.forEach(it -> items.add(it.toString()));
+        }
+        return List.copyOf(items);
     }
 
     private static SettingValues alone(Assignment each) {

@@ -135,4 +135,19 @@ final class ConfigCheckTest {
     private Path write(String text) throws IOException {
         return Files.writeString(directory.resolve("agent.conf"), text.replace('~', '\n'));
     }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    serve = 9100~serve = | keep only the `serve` line that you want
+    discovery = a~discovery = off | keep only the `discovery` line that you want
+    serve = 1~serve =~serve = 2 | keep only the `serve` line that you want
+    serve = 1~serve =~serve = 2~serve = 3 | replace these lines with `serve = 2, 3`
+                    serve = 1~serve = 2, 2 | replace these lines with `serve = 1, 2`
+    """)
+    void noFixRestoresWhatALaterLineTurnedOff(String text, String fix) throws IOException {
+        assertEquals(fix, check(text).diagnoses().getFirst().remedies().getFirst().text());
+    }
 }
