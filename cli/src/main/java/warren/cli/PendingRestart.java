@@ -18,7 +18,7 @@ final class PendingRestart {
         if (settings == null || settings.pending().isEmpty()) {
             return;
         }
-        var report = new ReportText(console.err(), console.report().columns());
+        ReportText report = console.errors();
         report.paragraph("note: ", settings.file() + " has changed since the agent started");
         report.details(
                 List.of("a restart changes `" + String.join("`, `", settings.pending()) + "`"),

@@ -23,7 +23,6 @@ import warren.net.IpAddress;
 /// The first [Cause] that occurred gives the summary. The main remedy of each relevant cause comes
 /// before any alternative.
 final class JoinCause {
-    private static final int MAX_REMEDIES = 3;
 
     private static final Remedy NEW_INVITATION =
             Remedy.of("join with a new invitation from `warren invite` on a member");
@@ -103,7 +102,7 @@ final class JoinCause {
                                 rows.stream().flatMap(row -> row.remedies.stream().limit(1)),
                                 rows.stream().flatMap(row -> row.remedies.stream()))
                         .distinct()
-                        .limit(MAX_REMEDIES)
+                        .limit(ProblemCode.MAX_REMEDIES)
                         .toList();
         List<String> evidence =
                 new ArrayList<>(dials.stream().map(FailedDial::line).distinct().toList());

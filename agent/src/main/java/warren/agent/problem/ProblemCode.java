@@ -147,6 +147,9 @@ public enum ProblemCode {
     public static final Remedy CHECK_LOG =
             Remedy.of("check the agent's log", "journalctl -u warren");
 
+    /// How many remedies a problem offers when it could offer more.
+    public static final int MAX_REMEDIES = 3;
+
     private final Impact impact;
 
     ProblemCode(Impact impact) {

@@ -27,7 +27,6 @@ public final class EntryDialing {
             "if this network inspects TLS, add its certificate authority to this host's trust store";
     private static final String JOIN_AGAIN =
             "if the URL has changed, repeat `warren join -` with the entry point's invitation";
-    private static final int MAX_REMEDIES = 3;
     private static final String RUN_DOCTOR = "run `warren doctor` on the entry point";
 
     /// The failures that an outdated URL can cause.
@@ -62,7 +61,7 @@ public final class EntryDialing {
                                 Stream.ofNullable(last))
                         .flatMap(texts -> texts)
                         .distinct()
-                        .limit(MAX_REMEDIES)
+                        .limit(ProblemCode.MAX_REMEDIES)
                         .map(Remedy::of)
                         .toList();
         return all.isEmpty() ? List.of(Remedy.of(RUN_DOCTOR)) : all;

@@ -8,9 +8,9 @@ import java.util.Set;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.firewall.RulesetProblems;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
 import warren.control.Explanation;
 import warren.control.Step;
 import warren.control.api.Diagnosis;
@@ -47,13 +47,7 @@ public final class DoctorReport {
             add(CheckResult.passed("nftables", "the kernel and `nft` accept the ruleset"));
             missing.forEach(it -> add(CheckResult.inconclusive("nftables", it.absence())));
         } catch (IOException e) {
-            Diagnosis failure =
-                    ProblemException.finding(
-                            e,
-                            ProblemCode.RULESET_FAILED
-                                    .of("cannot load the nftables ruleset")
-                                    .fix(ProblemCode.CHECK_LOG));
-            addTest(CheckResult.failed("nftables", failure));
+            addTest(CheckResult.failed("nftables", RulesetProblems.notLoaded(e)));
         }
     }
 

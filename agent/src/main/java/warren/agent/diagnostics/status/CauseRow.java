@@ -10,7 +10,6 @@ import warren.control.api.Remedy;
 ///
 /// @param diagnosis null if the row's condition does not hold
 record CauseRow(@Nullable Diagnosis diagnosis) {
-    private static final int MAX_REMEDIES = 3;
 
     static CauseRow when(boolean condition, ProblemCode code, String summary) {
         return when(condition, code.of(summary));
@@ -43,7 +42,9 @@ record CauseRow(@Nullable Diagnosis diagnosis) {
 
     /// Adds a remedy if the facts leave it possible, unless the row has enough likelier remedies.
     CauseRow fix(boolean possible, Remedy remedy) {
-        return diagnosis != null && possible && diagnosis.remedies().size() < MAX_REMEDIES
+        return diagnosis != null
+                        && possible
+                        && diagnosis.remedies().size() < ProblemCode.MAX_REMEDIES
                 ? new CauseRow(diagnosis.fix(remedy))
                 : this;
     }

@@ -4,7 +4,6 @@ package warren.agent.diagnostics.status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,6 +19,7 @@ import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
 import warren.tunnel.relay.RelayOptions;
 
@@ -46,12 +46,12 @@ public final class PathFaults {
 
     /// An advisory about a peer that answers late; null if distance can explain the round trip.
     public static @Nullable Diagnosis slow(String peer, Duration roundTrip) {
-        String seconds = String.format(Locale.ROOT, "%.1f s", roundTrip.toMillis() / 1000.0);
+        String time = Attempt.timeText(roundTrip.toNanos() / 1000);
         return roundTrip.compareTo(SLOW) < 0
                 ? null
                 : ProblemCode.SLOW_PATH
                         .of("the path to " + peer + " is slow")
-                        .because("a round trip takes " + seconds)
+                        .because("a round trip takes " + time)
                         .fix(
                                 "look for congestion, such as a transfer that fills the uplink at either end")
                         .fix("check the load of both hosts", "uptime");
