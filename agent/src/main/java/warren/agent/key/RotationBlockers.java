@@ -13,7 +13,7 @@ import warren.agent.member.MembersView;
 import warren.agent.peer.Contact;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
-import warren.agent.store.SaveException;
+import warren.agent.problem.ProblemException;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
@@ -91,7 +91,7 @@ final class RotationBlockers {
     }
 
     static Diagnosis failed(IOException failure) {
-        return SaveException.explain(OVERDUE, failure);
+        return ProblemException.explain(OVERDUE.fix(ProblemCode.CHECK_LOG), failure);
     }
 
     /// The blocker in one line, which does not call the rotation overdue.

@@ -7,7 +7,6 @@ import warren.agent.key.KeyRotation;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
-import warren.agent.store.SaveException;
 import warren.agent.store.SavedNode;
 import warren.cluster.node.Instance;
 import warren.cluster.node.NodeContent;
@@ -65,7 +64,9 @@ record Restart(SavedNode node, long instance) {
         Diagnosis effect =
                 ProblemCode.STATE_UNWRITABLE
                         .of("this node cannot start until it can save its state")
-                        .because(reason);
-        return SaveException.explain(effect, failure).because("the agent retries automatically");
+                        .because(reason)
+                        .because("the agent retries automatically")
+                        .fix(ProblemCode.CHECK_LOG);
+        return ProblemException.explain(effect, failure);
     }
 }

@@ -36,17 +36,22 @@ public final class ProblemException extends IOException {
     /// Makes `failure` the first evidence of its `effect`. If the failure has remedies of its own,
     /// they replace the more general remedies of the effect.
     public static Diagnosis explain(Diagnosis effect, IOException failure) {
-        Diagnosis known = carriedBy(failure);
         List<String> evidence = new ArrayList<>();
-        if (known == null) {
-            evidence.add(String.valueOf(failure.getMessage()));
-        } else {
-            evidence.add(known.summary());
-            evidence.addAll(known.evidence());
+        List<Remedy> remedies = effect.remedies();
+        switch (failure) {
+            case ProblemException known -> {
+                evidence.add(known.finding.summary());
+                evidence.addAll(known.finding.evidence());
+                remedies = known.finding.remedies();
+            }
+            case SaveException unsaved -> {
+                evidence.add(unsaved.observation());
+                remedies = List.of(Remedy.of(SaveException.REMEDY));
+            }
+            default -> evidence.add(String.valueOf(failure.getMessage()));
         }
         evidence.addAll(effect.evidence());
         evidence.remove(effect.summary());
-        List<Remedy> remedies = (known == null ? effect : known).remedies();
         return new Diagnosis(effect.code(), effect.summary(), evidence, remedies, effect.node());
     }
 }

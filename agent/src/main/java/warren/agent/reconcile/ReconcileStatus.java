@@ -7,7 +7,6 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
-import warren.agent.store.SaveException;
 import warren.agent.tunnel.Tunnel;
 import warren.control.api.Diagnosis;
 
@@ -29,14 +28,12 @@ final class ReconcileStatus {
             LOG.log(Level.ERROR, "pass failed", e);
             return bug(e);
         }
-        Diagnosis known = ProblemException.carriedBy(expected);
-        if (known != null) {
-            return known;
-        }
         Diagnosis effect =
-                ProblemCode.RECONCILE_FAILED.of(
-                        "the agent cannot finish configuring this host's network");
-        return SaveException.explain(effect, expected).because("the agent retries automatically");
+                ProblemCode.RECONCILE_FAILED
+                        .of("the agent cannot finish configuring this host's network")
+                        .because("the agent retries automatically")
+                        .fix(ProblemCode.CHECK_LOG);
+        return ProblemException.finding(expected, effect);
     }
 
     /// The problems of the last pass, or that the tunnel is still starting.

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.problem.SaveException;
 import warren.control.api.Diagnosis;
 
 /// A private directory whose files are replaced atomically. Thread-safe as long as no two threads

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
+import warren.agent.problem.SaveException;
 import warren.cluster.node.NodeRecord;
 import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;

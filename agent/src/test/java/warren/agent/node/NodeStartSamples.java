@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import warren.agent.problem.ProblemCode;
-import warren.agent.store.SaveException;
+import warren.agent.problem.SaveException;
 import warren.control.api.Diagnosis;
 
 /// Problems that appear before or while a node starts, for `ProblemTextTest`.
