@@ -59,7 +59,7 @@ final class DockerNetworks {
             replica.reserve(outcome.reserved());
             reconcileDefault();
         } catch (IOException e) {
-            found.put(NAME, DockerProblems.cannotUpdate(String.valueOf(e.getMessage())));
+            found.put(NAME, DockerProblems.cannotUpdate(e));
             throw e;
         } finally {
             problems = Collections.unmodifiableMap(found);
@@ -108,9 +108,7 @@ final class DockerNetworks {
             throw new IOException("cannot inspect the Docker network: " + response.message());
         }
         if (response.isSuccess() && !response.body().path("Driver").stringValue("").equals(NAME)) {
-            throw Refusal.of(
-                    "another driver already has a Docker network named " + NAME,
-                    "remove it with: docker network rm " + NAME);
+            throw DockerProblems.otherDriver(NAME);
         }
         return response;
     }

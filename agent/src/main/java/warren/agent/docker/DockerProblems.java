@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.docker;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import warren.agent.problem.ProblemCode;
+import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry.Definition;
+import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
+import warren.control.api.RefusalDetail;
+import warren.control.api.Remedy;
 import warren.net.IpPrefix;
 
 /// The texts of problems with Docker's daemon, its networks and its containers' access rules.
@@ -49,11 +54,24 @@ final class DockerProblems {
         return ProblemCode.RULE_IGNORED.of("container " + container + " is open to its network");
     }
 
-    static Diagnosis cannotUpdate(String reason) {
-        return ProblemCode.DOCKER_NETWORK_FAILED
-                .of("cannot update Warren's networks in Docker")
-                .because(reason)
-                .fix("correct that error, and enable Docker again", ENABLE);
+    static Diagnosis cannotUpdate(IOException failure) {
+        RefusalDetail reason = Refusal.detail(failure);
+        Diagnosis problem =
+                ProblemCode.DOCKER_NETWORK_FAILED
+                        .of("cannot update Warren's networks in Docker")
+                        .because(reason.summary());
+        for (Remedy remedy : reason.remedies()) {
+            problem = problem.fix(remedy);
+        }
+        return reason.remedies().isEmpty()
+                ? problem.fix("correct that error, and enable Docker again", ENABLE)
+                : problem;
+    }
+
+    static RefusedException otherDriver(String network) {
+        return RefusalDetail.of("another driver already has a Docker network named " + network)
+                .fix("remove that network", "docker network rm " + network)
+                .exception();
     }
 
     static Diagnosis cannotCreate(String network, String reply) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.docker;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,9 @@ public final class DockerSamples {
                                 DockerProblems.ruleLost("db"),
                                 DockerProblems.ruleInLabel("db", "back"),
                                 DockerProblems.cannotUpdate(
-                                        "cannot inspect the Docker network: timed out"),
+                                        new IOException(
+                                                "cannot inspect the Docker network: timed out")),
+                                DockerProblems.cannotUpdate(DockerProblems.otherDriver("warren")),
                                 DockerProblems.cannotCreate("back", "no space left on device"),
                                 DockerProblems.cannotRemove(
                                         "back", "network back has active endpoints"),
