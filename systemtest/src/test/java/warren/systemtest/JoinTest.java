@@ -80,7 +80,7 @@ final class JoinTest {
         b.machine().sh("ip rule del pref 900; ip route flush table 77");
 
         assertEquals(1, refused.exit(), refused::toString);
-        assertEquals(1, refused.err().lines().count(), refused::toString);
+        assertTrue(refused.err().contains("  or:  remove the route"), refused::toString);
         assertTrue(
                 refused.err()
                         .contains("overlaps this host's route 10.100.7.0/24 dev eth0 table 77"),

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.OverlayNetwork;
-import warren.control.Problem;
+import warren.control.api.RefusalDetail;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -55,14 +55,14 @@ public record RangeCheck(
     /// Why the range cannot be used; null if it can.
     ///
     /// @param alternative tells the user how to get another range
-    public @Nullable Problem refusal(IpPrefix range, String alternative) {
+    public @Nullable RefusalDetail refusal(IpPrefix range, String alternative) {
         String subject = "the overlay network " + range;
         HostNetwork host = new HostNetwork(snapshot);
         String needed = neededAddress(range, host);
         if (needed != null) {
-            return new Problem(
-                    subject + " contains " + needed + ", which would become unreachable",
-                    alternative);
+            return RefusalDetail.of(
+                            subject + " contains " + needed + ", which would become unreachable")
+                    .fix(alternative);
         }
         for (SocketTable.Connection each : connections) {
             // A socket can outlive its local address, as after `warren leave`.
@@ -71,21 +71,20 @@ public record RangeCheck(
                         each.localPort() == SSH_PORT
                                 ? "SSH connection"
                                 : "TCP connection on local port " + each.localPort();
-                return new Problem(
-                        "%s contains %s, whose %s would be cut"
-                                .formatted(subject, each.remote(), kind),
-                        "close it and use an address outside that range, or " + alternative);
+                return RefusalDetail.of(
+                                "%s contains %s, whose %s would be cut"
+                                        .formatted(subject, each.remote(), kind))
+                        .fix("close that connection, and use an address outside that range")
+                        .fix(alternative);
             }
         }
         Route route = allowOverlap ? null : host.overlap(range);
         return route == null
                 ? null
-                : new Problem(
-                        subject + " overlaps this host's route " + host.describe(route),
-                        "add --allow-overlap if nothing else uses "
-                                + range
-                                + ", remove the route, or "
-                                + alternative);
+                : RefusalDetail.of(subject + " overlaps this host's route " + host.describe(route))
+                        .fix("if nothing else uses " + range + ", add `--allow-overlap`")
+                        .fix("remove the route")
+                        .fix(alternative);
     }
 
     private @Nullable String neededAddress(IpPrefix range, HostNetwork host) {

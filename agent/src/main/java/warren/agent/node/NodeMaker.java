@@ -44,7 +44,6 @@ import warren.cluster.node.RecordBudget;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.api.RefusalDetail;
 import warren.net.IpPrefix;
@@ -64,6 +63,9 @@ final class NodeMaker {
     private final Snapshot snapshot;
     private RangeCheck ranges;
     private @Nullable Attempt attempt;
+
+    /// Why this host has refused the cluster's range. The join exchange passes on only the summary.
+    private @Nullable RefusalDetail rangeRefusal;
 
     /// @param last what [#unansweredAttempt()] of the previous maker returned
     NodeMaker(Host host, AgentConfig config, Kernel kernel, NodeFiles files, @Nullable Attempt last)
@@ -96,9 +98,10 @@ final class NodeMaker {
         ranges = ranges.orAllowing(request.allowOverlap());
         String wanted = request.network();
         OverlayNetwork network = wanted == null ? ranges.choose() : network(wanted);
-        Problem refusal = ranges.refusal(network.prefix(), "choose another with --network");
+        RefusalDetail refusal =
+                ranges.refusal(network.prefix(), "choose another range with `--network`");
         if (refusal != null) {
-            throw new RefusedException(refusal);
+            throw refusal.exception();
         }
         files.allowOverlap(request.allowOverlap());
         ClusterId cluster = ClusterId.random(host.random());
@@ -127,7 +130,9 @@ final class NodeMaker {
             if (e.reason() != null) { // a member refused, so none has admitted it
                 attempt = null;
             }
-            throw Refusal.ofJoin(failure(e, invited));
+            throw Refusal.ofJoin(rangeRefusal == null ? failure(e, invited) : rangeRefusal);
+        } catch (RefusedException e) {
+            throw rangeRefusal == null ? e : Refusal.ofJoin(rangeRefusal);
         }
     }
 
@@ -276,8 +281,8 @@ final class NodeMaker {
     }
 
     private @Nullable String routeConflict(OverlayNetwork network) {
-        Problem refusal = ranges.refusal(network.prefix(), "join a cluster with another range");
-        return refusal == null ? null : refusal.line();
+        rangeRefusal = ranges.refusal(network.prefix(), "join a cluster with another range");
+        return rangeRefusal == null ? null : rangeRefusal.summary();
     }
 
     private List<HostPort> endpoints(List<String> texts) throws RefusedException {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.kernel.FakeKernel;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.HostPort;
@@ -31,6 +32,9 @@ import warren.control.Status;
 import warren.control.api.Diagnosis;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Routes;
+import warren.linux.route.Route;
+import warren.linux.route.RtnetlinkConstants;
+import warren.net.IpPrefix;
 
 /// If a join fails, there is no node afterwards, and no second one after the next attempt. With
 /// machines in memory and real files.
@@ -164,5 +168,27 @@ class FailedJoinTest {
                                 refusal.remedies(),
                                 null)),
                 late.diagnoses());
+    }
+
+    @Test
+    void anOverlappingRouteIsRefusedWithAListOfRemedies() throws IOException {
+        FakeKernel kernel = late.host().kernel();
+        kernel.route(
+                Route.to(IpPrefix.parse("10.100.7.0/24"))
+                        .dev(kernel.addLink("eth7", "", 1500, null).index())
+                        .protocol(RtnetlinkConstants.RTPROT_BOOT)
+                        .table(RtnetlinkConstants.RT_TABLE_MAIN)
+                        .build());
+
+        for (JoinRequest request : List.of(join, invitation())) {
+            RefusalDetail refusal =
+                    RefusalDetail.of(
+                            assertThrows(
+                                    RefusedException.class, () -> late.daemon().join(request)));
+            assertEquals(
+                    "cannot join: the overlay network 10.100.0.0/16 overlaps this host's route 10.100.7.0/24 dev eth7",
+                    refusal.summary());
+            assertEquals(3, refusal.remedies().size());
+        }
     }
 }
