@@ -7,9 +7,13 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import warren.linux.namespace.NetworkNamespace;
+import warren.linux.sockdiag.SocketDiag;
 import warren.net.IpAddress;
 
 /// Reads the TCP and UDP sockets of the calling thread's network namespace. The kernel documents
@@ -21,12 +25,15 @@ public final class SocketTable {
     /// The state of a UDP socket that is bound, but not connected to one peer.
     private static final String UNCONNECTED = "07";
 
+    private static final IpAddress ANY_IPV6 = IpAddress.parse("::");
+
     private SocketTable() {}
 
     public record Connection(IpAddress local, int localPort, IpAddress remote) {}
 
     /// @param address the address to which the socket is bound, such as `0.0.0.0`
-    public record Listener(IpAddress address, int port) {}
+    /// @param ipv6Only whether the socket is bound to `::`, and is known to refuse IPv4
+    public record Listener(IpAddress address, int port, boolean ipv6Only) {}
 
     /// The established TCP connections.
     public static List<Connection> established() throws IOException {
@@ -34,8 +41,31 @@ public final class SocketTable {
     }
 
     public static List<Listener> listeners(boolean tcp) throws IOException {
+        return listeners(tcp, () -> SocketDiag.ipv6OnlyPorts(tcp));
+    }
+
+    /// @param diag finds the ports with `IPV6_V6ONLY`, which `/proc` does not show
+    static List<Listener> listeners(
+            boolean tcp, NetworkNamespace.Work<Set<Integer>, IOException> diag) throws IOException {
         List<Connection> sockets = tcp ? read("tcp", LISTEN) : read("udp", UNCONNECTED);
-        return sockets.stream().map(it -> new Listener(it.local, it.localPort)).distinct().toList();
+        Set<Integer> ipv6Only = new HashSet<>();
+        if (sockets.stream().anyMatch(it -> it.local.equals(ANY_IPV6))) {
+            try {
+                ipv6Only.addAll(diag.run());
+            } catch (IOException _) {
+                // The kernel's diag modules are optional, and most sockets on :: accept IPv4.
+            }
+        }
+        return sockets.stream()
+                .map(
+                        it ->
+                                new Listener(
+                                        it.local,
+                                        it.localPort,
+                                        it.local.equals(ANY_IPV6)
+                                                && ipv6Only.contains(it.localPort)))
+                .distinct()
+                .toList();
     }
 
     private static List<Connection> read(String protocol, String state) throws IOException {

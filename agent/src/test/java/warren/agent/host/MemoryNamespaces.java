@@ -39,7 +39,10 @@ public final class MemoryNamespaces {
     /// @param container null for a socket of the host itself
     public void listen(@Nullable IpAddress container, boolean tcp, String bound, int port) {
         sockets.add(
-                new Socket(container, tcp, new SocketTable.Listener(IpAddress.parse(bound), port)));
+                new Socket(
+                        container,
+                        tcp,
+                        new SocketTable.Listener(IpAddress.parse(bound), port, false)));
     }
 
     /// Simulated threads nest while one of them sleeps, so the work must not read [#source] after

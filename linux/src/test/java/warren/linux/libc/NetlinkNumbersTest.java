@@ -28,6 +28,7 @@ final class NetlinkNumbersTest {
                     "warren.linux.netfilter.TableFingerprint",
                     "warren.linux.netfilter.ChainRules",
                     "warren.linux.conntrack.ConnectionTable",
+                    "warren.linux.sockdiag.SocketDiag",
                     "warren.linux.tc.TrafficControl",
                     "warren.linux.namespace.NetworkNamespace");
 

@@ -15,7 +15,10 @@
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
+#include <linux/inet_diag.h>
 #include <linux/netlink.h>
+#include <linux/sock_diag.h>
+#include <netinet/tcp.h>
 #include <linux/nsfs.h>
 #include <linux/pkt_cls.h>
 #include <linux/pkt_sched.h>
@@ -93,5 +96,7 @@ int main(void) {
     printf("TC_H_CLSACT %d\nTC_H_MAJ_MASK %d\n", (int)TC_H_CLSACT, (int)TC_H_MAJ_MASK);
     /* Negative as an int: the bits that a nla_type has. */
     printf("NLA_TYPE_MASK %d\n", NLA_TYPE_MASK & 0xffff);
+    C(NETLINK_SOCK_DIAG); C(SOCK_DIAG_BY_FAMILY); C(INET_DIAG_SKV6ONLY); C(IPPROTO_TCP); C(IPPROTO_UDP);
+    C(TCP_CLOSE); C(TCP_LISTEN);
     return 0;
 }

@@ -10,31 +10,42 @@ import warren.agent.kernel.SocketTable;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
+import warren.control.text.ShellText;
 import warren.net.IpAddress;
 
 /// Compares the listening sockets of a container or node with one destination. Pure.
 ///
+/// @param otherProtocol the UDP sockets if the port is a TCP port, and the reverse
+/// @param client the name of the source
 /// @param name the name of the container or node
 /// @param ports a single TCP or UDP port
-record Listeners(List<SocketTable.Listener> sockets, String name, IpAddress address, Ports ports) {
+record Listeners(
+        List<SocketTable.Listener> sockets,
+        List<SocketTable.Listener> otherProtocol,
+        String client,
+        String name,
+        IpAddress address,
+        Ports ports) {
     private static final int SHOWN = 6;
 
-    /// The address of a socket that accepts the connection; null if there is no such socket. A
-    /// socket on `::` normally accepts IPv4 too, and `/proc` does not show whether it does.
+    /// The address of a socket that accepts the connection; null if there is no such socket.
     @Nullable IpAddress accepting() {
-        return atPort().stream().filter(this::accepts).min(Comparator.naturalOrder()).orElse(null);
-    }
-
-    private boolean accepts(IpAddress bound) {
-        return bound.equals(address)
-                || (bound.toInetAddress().isAnyLocalAddress() && (address.isV4() || !bound.isV4()));
-    }
-
-    private List<IpAddress> atPort() {
-        return sockets.stream()
-                .filter(it -> it.port() == ports.first())
+        return atPort().stream()
+                .filter(this::accepts)
                 .map(SocketTable.Listener::address)
-                .toList();
+                .min(Comparator.naturalOrder())
+                .orElse(null);
+    }
+
+    private boolean accepts(SocketTable.Listener socket) {
+        IpAddress bound = socket.address();
+        boolean acceptsFamily = address.isV4() ? !socket.ipv6Only() : !bound.isV4();
+        return bound.equals(address)
+                || (bound.toInetAddress().isAnyLocalAddress() && acceptsFamily);
+    }
+
+    private List<SocketTable.Listener> atPort() {
+        return sockets.stream().filter(it -> it.port() == ports.first()).toList();
     }
 
     /// Why no socket accepts the connection; null if a socket does.
@@ -43,27 +54,16 @@ record Listeners(List<SocketTable.Listener> sockets, String name, IpAddress addr
             return null;
         }
         String port = Connection.portText(ports);
-        List<IpAddress> bound = atPort();
+        List<IpAddress> bound = atPort().stream().map(SocketTable.Listener::address).toList();
         if (bound.isEmpty()) {
-            String others =
-                    sockets.stream()
-                            .filter(it -> accepts(it.address()))
-                            .map(SocketTable.Listener::port)
-                            .distinct()
-                            .sorted()
-                            .limit(SHOWN)
-                            .map(String::valueOf)
-                            .collect(Collectors.joining(", "));
-            Diagnosis nothing =
-                    ProblemCode.NOTHING_LISTENS.of("nothing listens on " + port + " of " + name);
-            String start = "check in the log of " + name + " that its server has started";
-            // The UDP sockets of a client cannot be told from those of a server.
-            return others.isEmpty() || !ports.protocols().contains(Ports.Protocol.TCP)
-                    ? nothing.fix(start)
-                    : nothing.because(name + " does listen on " + others)
-                            .fix(
-                                    "connect to the port on which the server listens, because published ports do not apply between containers")
-                            .fix(start);
+            return unbound();
+        }
+        if (atPort().stream().anyMatch(SocketTable.Listener::ipv6Only)
+                && bound.stream().noneMatch(IpAddress::isV4)) {
+            return ProblemCode.NOTHING_LISTENS
+                    .of(name + " accepts only IPv6 on " + port)
+                    .because("the server is bound to :: with the option IPV6_V6ONLY")
+                    .fix("configure the server to listen on 0.0.0.0 too");
         }
         Diagnosis elsewhere =
                 bound.stream().allMatch(it -> it.toInetAddress().isLoopbackAddress())
@@ -76,5 +76,44 @@ record Listeners(List<SocketTable.Listener> sockets, String name, IpAddress addr
                         "the server is bound to "
                                 + NameList.of(bound.stream().map(String::valueOf).toList(), SHOWN))
                 .fix("configure the server to listen on " + (address.isV4() ? "0.0.0.0" : "::"));
+    }
+
+    private Diagnosis unbound() {
+        boolean tcp = ports.protocols().contains(Ports.Protocol.TCP);
+        Diagnosis nothing =
+                ProblemCode.NOTHING_LISTENS.of(
+                        "nothing listens on " + Connection.portText(ports) + " of " + name);
+        if (otherProtocol.stream().anyMatch(it -> it.port() == ports.first())) {
+            Ports.Protocol protocol = tcp ? Ports.Protocol.UDP : Ports.Protocol.TCP;
+            var meant = new Ports(List.of(protocol), ports.first(), ports.first());
+            nothing =
+                    nothing.because(name + " does listen on " + Connection.portText(meant))
+                            .fix(
+                                    "if the client uses " + protocol + ", test that protocol",
+                                    "warren why %s %s"
+                                            .formatted(
+                                                    ShellText.quote(client),
+                                                    ShellText.quote(
+                                                            name
+                                                                    + PathProblems.portSuffix(
+                                                                            meant))));
+        }
+        String others =
+                sockets.stream()
+                        .filter(this::accepts)
+                        .map(SocketTable.Listener::port)
+                        .distinct()
+                        .sorted()
+                        .limit(SHOWN)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(", "));
+        // The UDP sockets of a client cannot be told from those of a server.
+        if (tcp && !others.isEmpty()) {
+            nothing =
+                    nothing.because(name + " does listen on " + others)
+                            .fix(
+                                    "connect to the port on which the server listens, because published ports do not apply between containers");
+        }
+        return nothing.fix("check in the log of " + name + " that its server has started");
     }
 }

@@ -62,10 +62,7 @@ public record PortInspector(
         if (!exempt && container != null && container.rule() != null) {
             List<AccessRule.Entry> entries = admissions.get().admitting(container, source);
             admitted = entries.stream().map(AccessRule.Entry::ports).toList();
-            String who =
-                    source == null
-                            ? "node " + now.name(NodeId.parse(sender))
-                            : Objects.requireNonNullElse(names.nameOf(source), sender);
+            String who = (source == null ? "node " : "") + nameOf(sender, source);
             // A name that the rule already uses may cover all replicas of the client.
             who =
                     entries.stream()
@@ -88,7 +85,7 @@ public record PortInspector(
         Ports tried = substitute == null ? ports : Ports.parse(":" + substitute + "/tcp");
         Listeners sockets =
                 tried.first() != 0 && !rule.isBad() && (toHost || container != null)
-                        ? listeners(container, target, tried)
+                        ? listeners(nameOf(sender, source), container, target, tried)
                         : null;
         return new PortDetail(
                 Steps.encode(here, rule),
@@ -96,6 +93,13 @@ public record PortInspector(
                 substitute,
                 sockets == null ? null : Objects.toString(sockets.accepting(), null),
                 sockets == null || substitute != null ? null : sockets.closed());
+    }
+
+    /// @param source null for a node
+    private String nameOf(String sender, @Nullable IpAddress source) {
+        return source == null
+                ? map.get().name(NodeId.parse(sender))
+                : Objects.requireNonNullElse(names.nameOf(source), sender);
     }
 
     private static @Nullable Integer firstTcpPort(List<Ports> admitted) {
@@ -108,7 +112,7 @@ public record PortInspector(
 
     /// Null if the container has just stopped. The other ports of a host are not disclosed.
     private @Nullable Listeners listeners(
-            @Nullable Container container, IpAddress target, Ports ports) {
+            String client, @Nullable Container container, IpAddress target, Ports ports) {
         boolean tcp = ports.protocols().contains(Ports.Protocol.TCP);
         try {
             var sockets =
@@ -117,6 +121,10 @@ public record PortInspector(
                             .toList();
             return new Listeners(
                     sockets,
+                    sockets.stream().anyMatch(it -> it.port() == ports.first())
+                            ? List.of()
+                            : host.inside(container, () -> host.listeners(!tcp)),
+                    client,
                     container == null ? map.get().own().name() : container.title(),
                     target,
                     ports);

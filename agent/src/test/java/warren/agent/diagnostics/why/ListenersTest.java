@@ -3,6 +3,7 @@ package warren.agent.diagnostics.why;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,12 +13,24 @@ import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 
 class ListenersTest {
+    /// @param bound addresses, where `::only` stands for `::` with `IPV6_V6ONLY`
     static Listeners of(String address, String bound, int port) {
         var sockets =
                 Stream.of(bound.split(" "))
-                        .map(it -> new SocketTable.Listener(IpAddress.parse(it), port))
+                        .map(
+                                it ->
+                                        new SocketTable.Listener(
+                                                IpAddress.parse(it.replace("only", "")),
+                                                port,
+                                                it.endsWith("only")))
                         .toList();
-        return new Listeners(sockets, "db", IpAddress.parse(address), Ports.parse(":5432/tcp"));
+        return new Listeners(
+                sockets,
+                List.of(),
+                "web",
+                "db",
+                IpAddress.parse(address),
+                Ports.parse(":5432/tcp"));
     }
 
     @ParameterizedTest
@@ -30,6 +43,11 @@ class ListenersTest {
     10.100.0.3 | :: | 5432 |
     10.100.0.3 | 127.0.0.1 10.100.0.3 | 5432 |
     fd00::3 | :: | 5432 |
+    fd00::3 | ::only | 5432 |
+    10.100.0.3 | ::only 0.0.0.0 | 5432 |
+    10.100.0.3 | ::only | 5432 | db accepts only IPv6 on port 5432/tcp
+    10.100.0.3 | ::only 127.0.0.1 | 5432 | db listens on port 5432/tcp, but not at 10.100.0.3
+    10.100.0.3 | ::only | 5433 | nothing listens on port 5432/tcp of db; check
     fd00::3 | 0.0.0.0 | 5432 | db listens on port 5432/tcp, but not at fd00:
     10.100.0.3 | 127.0.0.1 172.18.0.2 | 5432 | db listens on port 5432/tcp, but not at 10.100.0.3
     10.100.0.3 | 127.0.0.1 ::1 | 5432 | db listens on port 5432/tcp only on localhost

@@ -5,6 +5,7 @@ import java.util.List;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Ports;
 import warren.agent.container.Readiness;
+import warren.agent.kernel.SocketTable;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 
@@ -42,6 +43,15 @@ public final class WhySamples {
                 PathProblems.evicted("host-b"),
                 ListenersTest.of("10.100.0.3", "0.0.0.0", 5433).closed(),
                 ListenersTest.of("10.100.0.3", "127.0.0.1", 5432).closed(),
+                ListenersTest.of("10.100.0.3", "::only", 5432).closed(),
+                new Listeners(
+                                List.of(),
+                                List.of(new SocketTable.Listener(address, 5432, false)),
+                                "web",
+                                "db",
+                                address,
+                                port)
+                        .closed(),
                 new PathEndFacts.ContainerState(
                                 "db",
                                 "10.100.0.3",
