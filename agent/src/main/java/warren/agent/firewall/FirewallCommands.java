@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import warren.agent.problem.FirewallText;
 import warren.linux.netfilter.NftChain;
 
 /// Writes the shell command that makes this host's firewalls accept some traffic. The counters do
@@ -59,8 +60,7 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
 
     private Stream<String> commands(AcceptRule wanted, NftChain chain) {
         if (chain.table().equals("firewalld")) {
-            return Stream.ofNullable(wanted.firewalld())
-                    .map("firewall-cmd --permanent %s && firewall-cmd --reload"::formatted);
+            return Stream.ofNullable(wanted.firewalld()).map(FirewallText::firewalld);
         }
         if (!IDENTIFIER.matcher(chain.table()).matches()
                 || !IDENTIFIER.matcher(chain.name()).matches()) {
@@ -83,13 +83,9 @@ record FirewallCommands(List<NftChain> chains, List<Iptables> legacy) {
         // `ufw disable` deletes this chain but leaves others behind.
         String marker = chain.family().equals("ip6") ? "ufw6-user-input" : "ufw-user-input";
         boolean ufw = chains.stream().anyMatch(it -> it.name().equals(marker));
-        return ufw && match.ufw() != null ? ufw(match.ufw()) : insert(program, wanted, match);
-    }
-
-    /// `prepend` overrides a broader deny rule. ufw skips it if a deny rule has the same match,
-    /// and the plain form then replaces that rule.
-    private static String ufw(String rule) {
-        return "ufw " + rule.replaceFirst("allow", "prepend allow") + " && ufw " + rule;
+        return ufw && match.ufw() != null
+                ? FirewallText.ufw(match.ufw())
+                : insert(program, wanted, match);
     }
 
     private static String insert(String program, AcceptRule wanted, AcceptRule.Match match) {

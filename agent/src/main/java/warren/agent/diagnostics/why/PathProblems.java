@@ -8,6 +8,7 @@ import warren.agent.config.AgentConfig;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Ports;
 import warren.agent.names.Names;
+import warren.agent.problem.FirewallText;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
 import warren.control.text.RuleText;
@@ -160,9 +161,11 @@ final class PathProblems {
             blocked = blocked.because("a server listens on that port, bound to " + listener);
         }
         blocked =
-                blocked.fix(
-                        "allow the port in the firewalls of %s and %s, and of their hosts"
-                                .formatted(to.name(), connection.from().name()));
+                to.isNode()
+                        ? withHostFirewallFixes(blocked, connection)
+                        : blocked.fix(
+                                "allow the port in the firewalls of %s and %s, and of their hosts"
+                                        .formatted(to.name(), connection.from().name()));
         if (reply == Reply.Kind.REFUSED && "::".equals(listener) && connection.address().isV4()) {
             blocked =
                     blocked.fix(
@@ -173,6 +176,27 @@ final class PathProblems {
                 : blocked.because(to.name() + " answers pings")
                         .fix(
                                 "check whether the server hangs, so that its queue of connections is full");
+    }
+
+    /// The rules match only the node's overlay address, so that its public addresses stay closed.
+    private static Diagnosis withHostFirewallFixes(Diagnosis blocked, Connection connection) {
+        String node = connection.to().nodeName();
+        IpAddress address = connection.address();
+        int port = connection.ports().first();
+        String protocol = connection.isUdp() ? "udp" : "tcp";
+        String ufw = "allow to %s port %d proto %s".formatted(address, port, protocol);
+        String firewalld =
+                "--add-rich-rule='rule family=%s destination address=%s port port=%d protocol=%s accept'"
+                        .formatted(address.isV4() ? "ipv4" : "ipv6", address, port, protocol);
+        return blocked.because(
+                        "the setting `serve` does not open a port in the host's own firewall")
+                .fix("if " + node + " uses ufw, run this there", FirewallText.ufw(ufw))
+                .fix(
+                        "if " + node + " uses firewalld, run this there",
+                        FirewallText.firewalld(firewalld))
+                .fix(
+                        "allow the port in any other firewall of %s or %s"
+                                .formatted(node, connection.from().name()));
     }
 
     static Diagnosis blackHole(String peer, int size, boolean agentRuns) {

@@ -32,6 +32,10 @@ public final class WhySamples {
                 PathProblems.refused(connection),
                 PathProblems.portBlocked(connection, "0.0.0.0", Reply.Kind.TIMED_OUT),
                 PathProblems.portBlocked(connection, "::", Reply.Kind.REFUSED),
+                PathProblems.portBlocked(
+                        new Connection(web, node.at(address), address, port, "warren", null),
+                        "0.0.0.0",
+                        Reply.Kind.TIMED_OUT),
                 PathProblems.blackHole("host-b", 1420, true),
                 PathProblems.missing(db),
                 PathProblems.vxlanBlocked(connection),
