@@ -20,6 +20,7 @@ import warren.agent.diagnostics.status.HealthReport;
 import warren.agent.diagnostics.status.PathFaults;
 import warren.agent.diagnostics.status.RestrictedNetworks;
 import warren.agent.diagnostics.why.PathEndInspector;
+import warren.agent.diagnostics.why.PathProblems;
 import warren.agent.feature.NodeCore;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.NetworkMap;
@@ -228,7 +229,7 @@ public record Doctor(
         List<CheckResult> results = new ArrayList<>();
         for (var response : client.requestAll(near, echo, DiagnosticClient.REQUEST_TIMEOUT)) {
             String name = response.sender().record().name();
-            Diagnosis blocked = vxlanBlocked(name);
+            Diagnosis blocked = PathProblems.vxlanBlocked(now.own().name(), name);
             Diagnosis problem = isReached(response) ? null : blocked;
             results.add(CheckResult.of("UDP 4789", "VXLAN reaches " + name, problem));
         }
@@ -267,13 +268,6 @@ public record Doctor(
 
     private NetworkMap map() {
         return core.map().get();
-    }
-
-    static Diagnosis vxlanBlocked(String peer) {
-        return ProblemCode.VXLAN_BLOCKED
-                .of("VXLAN to " + peer + " is blocked")
-                .fix("open UDP 4789 between the nodes")
-                .fix("stop using VXLAN with `warren trust SUBNET --remove`");
     }
 
     static Diagnosis smallMtu(String peer, int mtu) {

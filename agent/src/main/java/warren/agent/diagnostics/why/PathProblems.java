@@ -16,7 +16,7 @@ import warren.control.text.ShellText;
 import warren.net.IpAddress;
 
 /// The text of the problems that `warren why` finds between two ends. Pure.
-final class PathProblems {
+public final class PathProblems {
     private PathProblems() {}
 
     /// @param network the network of the address that was tried
@@ -222,13 +222,16 @@ final class PathProblems {
     }
 
     static Diagnosis vxlanBlocked(Connection connection) {
+        return vxlanBlocked(connection.from().nodeName(), connection.to().nodeName())
+                .because("both ends are in order");
+    }
+
+    /// For two nodes that send container traffic through VXLAN. `doctor` reports this too.
+    public static Diagnosis vxlanBlocked(String node, String peer) {
         return ProblemCode.VXLAN_BLOCKED
-                .of("container traffic uses VXLAN, which appears to be blocked")
-                .because("the nodes reach each other through WireGuard, and both ends are in order")
-                .fix(
-                        "open UDP 4789 and allow VXLAN between %s and %s"
-                                .formatted(
-                                        connection.from().nodeName(), connection.to().nodeName()))
+                .of("container traffic to " + peer + " uses VXLAN, which appears to be blocked")
+                .because("the nodes reach each other through WireGuard")
+                .fix("open UDP 4789 and allow VXLAN between " + node + " and " + peer)
                 .fix("stop using VXLAN on that subnet", "warren trust SUBNET --remove");
     }
 

@@ -14,7 +14,6 @@ public final class DoctorSamples {
 
     public static List<Diagnosis> all() {
         return List.of(
-                Doctor.vxlanBlocked("host-b"),
                 Doctor.smallMtu("host-b", 1200),
                 JoinPortCheck.blocked(
                         "host-b", "host-a", List.of(HostPort.parse("203.0.113.1", 51821))),
