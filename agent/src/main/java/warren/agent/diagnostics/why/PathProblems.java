@@ -190,13 +190,12 @@ public final class PathProblems {
                         .formatted(address.isV4() ? "ipv4" : "ipv6", address, port, protocol);
         return blocked.because(
                         "the setting `serve` does not open a port in the host's own firewall")
-                .fix("if " + node + " uses ufw, run this there", FirewallText.ufw(ufw))
+                .fix(
+                        "allow the port in the firewall of " + node + ", for example in ufw",
+                        FirewallText.ufw(ufw))
                 .fix(
                         "if " + node + " uses firewalld, run this there",
-                        FirewallText.firewalld(firewalld))
-                .fix(
-                        "allow the port in any other firewall of %s or %s"
-                                .formatted(node, connection.from().name()));
+                        FirewallText.firewalld(firewalld));
     }
 
     static Diagnosis blackHole(String peer, int size, boolean agentRuns) {
@@ -229,8 +228,8 @@ public final class PathProblems {
     /// For two nodes that send container traffic through VXLAN. `doctor` reports this too.
     public static Diagnosis vxlanBlocked(String node, String peer) {
         return ProblemCode.VXLAN_BLOCKED
-                .of("container traffic to " + peer + " uses VXLAN, which appears to be blocked")
-                .because("the nodes reach each other through WireGuard")
+                .of("container traffic uses VXLAN, which appears to be blocked")
+                .because(node + " and " + peer + " reach each other through WireGuard")
                 .fix("open UDP 4789 and allow VXLAN between " + node + " and " + peer)
                 .fix("stop using VXLAN on that subnet", "warren trust SUBNET --remove");
     }
