@@ -206,6 +206,7 @@ final class WhyDockerTest {
                 "pinned reaches legacy:80\n  - /etc/hosts in pinned gives", "pinned", "legacy:80");
         awaitOutput("nothing listens on port 82/tcp of db", "pinned", "app:82");
         awaitOutput("cannot test whether pinned reaches localhost:80", "pinned", "localhost:80");
+        awaitOutput("localhost is pinned itself", "pinned", "localhost:80");
         awaitOutput("pinned reaches db:80 by address, but not by name", "pinned", "db:80");
     }
 
@@ -231,6 +232,34 @@ final class WhyDockerTest {
                                 .warren("why", "both", "cache:80")
                                 .out()
                                 .contains("leads to a container on an ordinary Docker network"));
+    }
+
+    @Test
+    void aPausedStoppedOrRestartingContainerIsNamedAsSuch() {
+        run(cluster.onB, "idle", "front", SERVER);
+        cluster.onB.docker("pause", "idle").orFail();
+        awaitOutput("proxy connects to idle:80, but transfers hang", "proxy", "idle:80");
+        awaitOutput("docker unpause idle", "proxy", "idle:80");
+
+        cluster.onB.docker("unpause", "idle").orFail();
+        cluster.onB.docker("stop", "idle").orFail();
+        awaitOutput("idle is stopped on b", "proxy", "idle:80");
+        awaitOutput("idle is stopped on b", "idle", "proxy:80");
+
+        cluster.onB
+                .docker(
+                        "run",
+                        "--detach",
+                        "--restart=always",
+                        "--name=crash",
+                        "--network=front",
+                        "busybox",
+                        "sh",
+                        "-c",
+                        "exit 1")
+                .orFail();
+        awaitOutput("crash keeps restarting on b", "proxy", "crash:80");
+        cluster.onB.docker("rm", "--force", "crash").orFail();
     }
 
     private static void withRule(Docker docker, String container, String rule, Runnable test) {

@@ -80,7 +80,7 @@ public final class DiagnosticsFeature implements Feature {
         var ports = new PortChecks(targets, client, ownPorts);
         this.ruleList = new RuleList(host, map, names, client);
         PathEndInspector inspector = new PathEndInspector(host, map, paths, hostChecks, devices);
-        var placements = new Placements(client, targets, docker::networkMode);
+        var placements = new Placements(client, targets, docker::placement);
         PeerTester tester = new PeerTester(core, paths, client, core.config().tunnelPort());
         this.health = new HealthAssessor(core, paths, hostChecks, tester);
         this.explainer =

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import warren.agent.container.NetworkMode;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
+import warren.control.api.Placement;
 
 /// What a container has mounted of the discovery socket. Such a container is usually a proxy.
 enum DiscoveryMount {
@@ -31,7 +31,7 @@ enum DiscoveryMount {
 
     /// Why the proxy will not find or reach the shared containers; null if there is no known
     /// reason.
-    @Nullable Diagnosis problem(Placement proxy, DiscoverySetting setting) {
+    @Nullable Diagnosis problem(RunningContainer proxy, DiscoverySetting setting) {
         if (this == NONE) {
             return null;
         }
@@ -54,8 +54,9 @@ enum DiscoveryMount {
         return proxy.hasNetworkingOff() || proxy.isOrphaned() ? null : unreachable(proxy, setting);
     }
 
-    private static @Nullable Diagnosis unreachable(Placement proxy, DiscoverySetting setting) {
-        boolean onHost = proxy.mode() instanceof NetworkMode.Host;
+    private static @Nullable Diagnosis unreachable(
+            RunningContainer proxy, DiscoverySetting setting) {
+        boolean onHost = proxy.kind() == Placement.Kind.HOST;
         List<String> missing = new ArrayList<>(setting.existing());
         proxy.owner().endpoints().forEach(it -> missing.remove(it.network()));
         if (onHost) {
@@ -84,7 +85,7 @@ enum DiscoveryMount {
                             "connect the shared containers to the network warren, set `discovery = warren` in agent.conf on %s and restart the agent"
                                     .formatted(setting.node()));
         }
-        if (proxy.mode() instanceof NetworkMode.Sidecar) {
+        if (proxy.kind() == Placement.Kind.SIDECAR) {
             problem = problem.because(name + " is a sidecar of " + owner);
         }
         return problem.because(owner + " is not connected to " + networks)

@@ -116,6 +116,17 @@ record DockerContainer(
         return links;
     }
 
+    /// The name in an entry of Docker's list, where links add names of the form `/CLIENT/ALIAS`.
+    static String listedName(JsonNode listed) {
+        return listed.path("Names")
+                .valueStream()
+                .map(it -> it.stringValue(""))
+                .filter(it -> it.lastIndexOf('/') == 0)
+                .map(DockerContainer::baseName)
+                .findFirst()
+                .orElse("");
+    }
+
     private static String baseName(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }

@@ -22,7 +22,6 @@ import tools.jackson.databind.JsonNode;
 import warren.agent.api.JsonServer;
 import warren.agent.attach.Attachments;
 import warren.agent.container.Container;
-import warren.agent.container.NetworkMode;
 import warren.agent.dns.ResolverFiles;
 import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
@@ -38,6 +37,7 @@ import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.DockerNetwork;
 import warren.control.api.Diagnosis;
+import warren.control.api.Placement;
 import warren.control.api.Routes;
 
 /// The Docker integration. Once enabled, it creates Warren's networks in Docker and serves the
@@ -179,11 +179,11 @@ public final class DockerEngine implements AutoCloseable, Feature {
         return new DiscoverySetting(gossip.view().own().name(), served, gossip.networks().table());
     }
 
-    /// The network mode of a running Docker container on this node that has no Warren attachment
-    /// of its own; null if there is no such container. Does not block.
-    public @Nullable NetworkMode networkMode(String containerName) {
+    /// Describes a Docker container on this node that has no Warren attachment of its own. Blocks
+    /// for a request to Docker if that container is not running.
+    public Placement placement(String containerName) {
         Driver now = driver;
-        return now == null ? null : now.watch.networkMode(containerName);
+        return now == null ? Placement.NONE : now.watch.placement(containerName);
     }
 
     /// The files by which a running Docker container resolves names. Does not block.

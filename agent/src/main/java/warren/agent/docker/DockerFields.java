@@ -45,6 +45,7 @@ final class DockerFields extends TokenFilter {
                     "Subnet",
                     "Paused",
                     "Running",
+                    "Restarting",
                     "StopSignal",
                     "StopTimeout",
                     "NetworkMode",

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Availability;
@@ -131,11 +132,19 @@ final class DockerInventory {
         return names;
     }
 
-    List<Placement> running() {
+    List<RunningContainer> running() {
         return containers.entrySet().stream()
                 .filter(it -> it.getValue().state().running())
-                .map(it -> Placement.of(it.getKey(), it.getValue(), containers))
+                .map(it -> RunningContainer.of(it.getKey(), it.getValue(), containers))
                 .toList();
+    }
+
+    /// The names of the containers that have exited since the last resync.
+    Set<String> exited() {
+        return containers.values().stream()
+                .filter(it -> !it.state().running())
+                .map(DockerContainer::name)
+                .collect(Collectors.toSet());
     }
 
     DockerShares shares(Set<String> keys) {

@@ -19,7 +19,7 @@ final class DockerShares {
     static final DockerShares NONE =
             new DockerShares(Map.of(), Set.of(), Set.of(), (_, _) -> Readiness.READY);
 
-    private record Labelled(Placement placement, boolean attached) {}
+    private record Labelled(RunningContainer running, boolean attached) {}
 
     private final Map<String, List<Share>> byEndpoint = new HashMap<>();
     private final List<EncodedDescription> descriptions = new ArrayList<>();
@@ -35,26 +35,26 @@ final class DockerShares {
             BiFunction<String, DockerContainer, Readiness> readiness) {
         containers.forEach(
                 (id, container) -> {
-                    Placement placement = Placement.of(id, container, containers);
-                    DockerContainer owner = placement.owner();
+                    RunningContainer running = RunningContainer.of(id, container, containers);
+                    DockerContainer owner = running.owner();
                     if (!container.state().running() || unknown.contains(owner.sidecarOf())) {
                         return;
                     }
                     boolean ownerStops =
-                            readiness.apply(placement.ownerId(), owner) == Readiness.STOPPING;
+                            readiness.apply(running.ownerId(), owner) == Readiness.STOPPING;
                     add(
-                            placement,
+                            running,
                             owner.keysIn(warrenKeys),
                             ownerStops ? Readiness.STOPPING : readiness.apply(id, container));
                 });
     }
 
-    private void add(Placement placement, List<String> keys, Readiness readiness) {
+    private void add(RunningContainer running, List<String> keys, Readiness readiness) {
         // A stopping container may lose its networks before Docker reports its exit.
         if (readiness != Readiness.STOPPING) {
-            labelled.add(new Labelled(placement, !keys.isEmpty()));
+            labelled.add(new Labelled(running, !keys.isEmpty()));
         }
-        EncodedDescription description = placement.container().description().encoded();
+        EncodedDescription description = running.container().description().encoded();
         if (description != null && !keys.isEmpty()) {
             descriptions.add(description);
             Share share = description.toShare(readiness);
@@ -74,7 +74,7 @@ final class DockerShares {
     /// @param node this node's name
     List<Diagnosis> problems(String node) {
         return labelled.stream()
-                .flatMap(it -> LabelProblems.of(it.placement, it.attached, node))
+                .flatMap(it -> LabelProblems.of(it.running, it.attached, node))
                 .sorted(Comparator.comparing(Diagnosis::cause))
                 .toList();
     }

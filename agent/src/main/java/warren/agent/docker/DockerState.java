@@ -13,7 +13,9 @@ import warren.agent.container.Readiness;
 record DockerState(boolean running, boolean paused, String health, Instant started) {
     static DockerState parse(JsonNode state) {
         return new DockerState(
-                state.path("Running").booleanValue(false),
+                // Docker also sets `Running` while it waits to restart a container.
+                state.path("Running").booleanValue(false)
+                        && !state.path("Restarting").booleanValue(false),
                 state.path("Paused").booleanValue(false),
                 state.at("/Health/Status").stringValue("none"),
                 time(state.path("StartedAt").stringValue("")));

@@ -35,7 +35,7 @@ final class DockerSubscription implements Closeable {
     private Set<String> previous = Set.of();
 
     private boolean reading;
-    private boolean connected;
+    private volatile boolean connected;
     private boolean active;
     private boolean ended;
     private long endedNanos;
@@ -57,6 +57,7 @@ final class DockerSubscription implements Closeable {
         this.onEvent = onEvent;
     }
 
+    /// Thread-safe.
     boolean isConnected() {
         return connected;
     }

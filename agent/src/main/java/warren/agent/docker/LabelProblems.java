@@ -4,13 +4,13 @@ package warren.agent.docker;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.container.NetworkMode;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.agent.share.Description;
 import warren.agent.share.EncodedDescription;
 import warren.agent.share.ShareLabel;
 import warren.control.api.Diagnosis;
+import warren.control.api.Placement;
 import warren.control.text.UserText;
 
 /// Reports the labels of a container that do not have the intended effect.
@@ -21,13 +21,13 @@ final class LabelProblems {
 
     /// @param attached whether the container has an address on a Warren network
     /// @param node this node's name
-    static Stream<Diagnosis> of(Placement placement, boolean attached, String node) {
-        DockerContainer container = placement.container();
+    static Stream<Diagnosis> of(RunningContainer running, boolean attached, String node) {
+        DockerContainer container = running.container();
         Stream<Diagnosis> unknown = Stream.ofNullable(unknownLabels(container));
         if (!container.labels().isShared()) {
             return unknown;
         }
-        Diagnosis sharing = attached ? descriptionProblem(container) : unattached(placement, node);
+        Diagnosis sharing = attached ? descriptionProblem(container) : unattached(running, node);
         return Stream.concat(unknown, Stream.ofNullable(sharing));
     }
 
@@ -44,11 +44,11 @@ final class LabelProblems {
                 .fix("correct or remove the label, and recreate " + container.name());
     }
 
-    private static Diagnosis unattached(Placement placement, String node) {
-        String name = placement.container().name();
-        String owner = placement.owner().name();
+    private static Diagnosis unattached(RunningContainer running, String node) {
+        String name = running.container().name();
+        String owner = running.owner().name();
         Diagnosis problem = ProblemCode.SHARE_IGNORED.of("container " + name + " is not shared");
-        if (placement.mode() instanceof NetworkMode.Host) {
+        if (running.kind() == Placement.Kind.HOST) {
             return problem.because(name + " uses the host's network, so it has no Warren address")
                     .fix(
                             "recreate %s on a network of the proxy, without `network_mode: host`"
@@ -58,7 +58,7 @@ final class LabelProblems {
                                             + " so that a proxy on the network warren can use a fixed route to %1$s.warren.internal:PORT")
                                     .formatted(node));
         }
-        if (placement.isOrphaned()) {
+        if (running.isOrphaned()) {
             return problem.because(
                             owner + " is a sidecar whose main container has stopped or restarted")
                     .fix(
@@ -66,11 +66,11 @@ final class LabelProblems {
                             "docker restart " + owner)
                     .fix("if the main container was replaced, recreate " + owner);
         }
-        if (placement.mode() instanceof NetworkMode.Sidecar) {
+        if (running.kind() == Placement.Kind.SIDECAR) {
             problem = problem.because(name + " is a sidecar of " + owner);
         }
         problem = problem.because(owner + " is on no Warren network");
-        return placement.hasNetworkingOff()
+        return running.hasNetworkingOff()
                 ? problem.fix(
                         "recreate %s on a network of the proxy, without `network_mode: none`"
                                 .formatted(owner))

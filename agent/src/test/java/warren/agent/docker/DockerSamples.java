@@ -98,8 +98,8 @@ public final class DockerSamples {
         return new DiscoverySetting("host-a", List.of(served), table);
     }
 
-    private static Placement place(DockerContainer container) {
-        return Placement.of(
+    private static RunningContainer place(DockerContainer container) {
+        return RunningContainer.of(
                 container.name(),
                 container,
                 Map.of("db", container("db", "bridge", "warren.share")));

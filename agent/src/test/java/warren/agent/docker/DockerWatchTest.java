@@ -2,7 +2,6 @@
 package warren.agent.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -24,12 +23,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
-import warren.agent.container.NetworkMode;
 import warren.agent.node.PluginTest;
 import warren.agent.share.Description;
 import warren.agent.share.OwnDescriptions;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
+import warren.control.api.Placement;
+import warren.control.api.Placement.Kind;
+import warren.control.api.Placement.State;
 import warren.net.IpAddress;
 
 /// The test plays the Docker loop, and decides when each background request completes.
@@ -246,15 +247,36 @@ class DockerWatchTest extends PluginTest {
         connect("first");
         requests.forEach(Runnable::run);
         pass(0);
-        assertEquals(new NetworkMode.Other(), watch.networkMode("web-1"));
-        assertEquals(new NetworkMode.Sidecar("web-1"), watch.networkMode("log-1"));
-        assertEquals(new NetworkMode.Sidecar("web-1"), watch.networkMode("nested-1"));
-        assertEquals(new NetworkMode.Host(), watch.networkMode("proxy-1"));
-        assertEquals(new NetworkMode.Host(), watch.networkMode("helper-1"));
-        assertEquals(new NetworkMode.Other(), watch.networkMode("orphan-1"));
+        assertEquals(new Placement(Kind.OTHER, null, State.RUNNING), watch.placement("web-1"));
+        assertEquals(new Placement(Kind.SIDECAR, "web-1", State.RUNNING), watch.placement("log-1"));
+        assertEquals(
+                new Placement(Kind.SIDECAR, "web-1", State.RUNNING), watch.placement("nested-1"));
+        assertEquals(new Placement(Kind.HOST, null, State.RUNNING), watch.placement("proxy-1"));
+        assertEquals(new Placement(Kind.HOST, null, State.RUNNING), watch.placement("helper-1"));
+        assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED), watch.placement("orphan-1"));
         emit("die", "web", "");
-        assertNull(watch.networkMode("web-1"));
-        assertEquals(new NetworkMode.Other(), watch.networkMode("log-1"));
+        assertEquals(Placement.NONE, watch.placement("web-1"));
+        assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED), watch.placement("log-1"));
+    }
+
+    @Test
+    void tellsARestartingContainerFromAStoppedOneWhileDockerRuns() throws Exception {
+        inspect(
+                "{'Id':'a','State':'running'}",
+                "{'Name':'/db','State':{'Running':true,'Restarting':true}}");
+        String listed = "{'Names':['/web/link','/db'],'State':'restarting'}".replace('\'', '"');
+        docker.containers(listed);
+        assertEquals(State.RESTARTING, watch.placement("db").state());
+
+        docker.containers(listed.replace("restarting", "exited"));
+        pass(300);
+        pass(0);
+        assertEquals(new Placement(Kind.UNKNOWN, null, State.STOPPED), watch.placement("db"));
+        assertEquals(Placement.NONE, watch.placement("link"));
+
+        endStream();
+        pass(0);
+        assertEquals(Placement.NONE, watch.placement("db"));
     }
 
     private void inspect(String listed, String inspected) throws Exception {

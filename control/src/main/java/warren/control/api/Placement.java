@@ -7,12 +7,30 @@ import warren.control.Message;
 /// Which network a container uses that Warren has not attached.
 ///
 /// @param owner the container whose network a sidecar shares; null for other kinds
-public record Placement(Kind kind, @Nullable String owner) implements Message {
-    /// `UNKNOWN` means that the node has no such container.
+/// @param state null from an older agent, and if the node has no such container
+public record Placement(Kind kind, @Nullable String owner, @Nullable State state)
+        implements Message {
+    public static final Placement NONE = new Placement(Kind.UNKNOWN, null, null);
+
+    /// `UNKNOWN` means that the node has no such container, or only a stopped one.
     public enum Kind {
         HOST,
         SIDECAR,
         OTHER,
+        UNKNOWN
+    }
+
+    /// What may keep the container off the overlay network. The likeliest to matter comes first.
+    public enum State {
+        /// The container has exited, and Docker is waiting to start it again.
+        RESTARTING,
+        PAUSED,
+        /// A sidecar whose main container has stopped or restarted.
+        ORPHANED,
+        /// The container or its owner has `network_mode: none`.
+        NETWORKING_OFF,
+        RUNNING,
+        STOPPED,
         UNKNOWN
     }
 }

@@ -4,9 +4,13 @@ package warren.agent.diagnostics.why;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
+import warren.agent.container.Readiness;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.dns.DnsQuery;
 import warren.agent.dns.ResolverFiles;
@@ -23,7 +27,10 @@ import warren.control.MalformedJsonException;
 import warren.control.MemberQuestion;
 import warren.control.Message;
 import warren.control.RefusedException;
+import warren.control.api.RefusalDetail;
+import warren.control.api.Remedy;
 import warren.control.text.NameText;
+import warren.control.text.ShellText;
 import warren.net.IpAddress;
 
 /// Decides which connections a source would make for a name: to which replicas, and on which
@@ -50,43 +57,24 @@ public record ConnectionResolver(
                     null,
                     List.of(reason, "Warren tries only addresses in the overlay network"));
         }
-
-        boolean isUnknown() {
-            return connections.isEmpty() && notes.isEmpty();
-        }
     }
 
-    /// Like [#lookUp], but refuses an unknown name.
+    /// A name that the source cannot resolve is looked up on all networks, so that the report can
+    /// name the networks of both ends.
+    ///
+    /// @throws RefusedException if the name is unknown there too
     Destinations resolve(Target source, Service service) throws RefusedException {
-        Destinations found = lookUp(source, service);
-        if (found.isUnknown()) {
-            throw targets.notFound(service.name());
+        Destinations seen = inSource(source, service);
+        if (seen != null) {
+            return seen;
         }
-        return found;
-    }
-
-    /// Resolves a name as the source would: first in its `/etc/hosts`, and then in DNS. A name that
-    /// the source cannot resolve is looked up on all networks, so that the report can name the
-    /// networks of both ends.
-    Destinations lookUp(Target source, Service service) throws RefusedException {
         String wanted = service.name();
-        IpAddress pinned = filesOf(source).lookUp(wanted);
-        if (pinned != null) {
-            String note =
-                    "/etc/hosts in %s gives %s the address %s"
-                            .formatted(source.name(), wanted, pinned);
-            return map.get().owner(pinned) == null
-                    ? Destinations.outside(note)
-                    : new Destinations(
-                            connections(source, targets.find(pinned.toString()), service),
-                            null,
-                            List.of(note));
-        }
-        Destinations inDns = source.isNode() ? null : inDns(source, service);
-        if (inDns != null) {
-            return inDns;
-        }
         List<Target> found = targets.find(wanted);
+        if (found.isEmpty()) {
+            throw service.isLocalhost()
+                    ? TargetResolver.loopback(wanted, source.name()).exception()
+                    : targets.notFound(wanted);
+        }
         // Between nodes, and without a port, an underlay address is just a name for its node.
         boolean underlay =
                 TargetResolver.parse(wanted) != null && found.getFirst().address() == null;
@@ -94,7 +82,33 @@ public record ConnectionResolver(
                 ? Destinations.outside(
                         "%s is the address of %2$s on its own network, whereas the name %2$s leads through Warren"
                                 .formatted(wanted, found.getFirst().name()))
-                : new Destinations(connections(source, found, service), null, List.of());
+                : new Destinations(
+                        connections(source, found, service), null, pausedAmong(found).toList());
+    }
+
+    /// Resolves a name as the source would: first in its `/etc/hosts`, and then in DNS. Null if
+    /// neither has the name.
+    @Nullable Destinations inSource(Target source, Service service) throws RefusedException {
+        String wanted = service.name();
+        IpAddress pinned = filesOf(source).lookUp(wanted);
+        if (pinned == null) {
+            return source.isNode() ? null : inDns(source, service);
+        }
+        String note =
+                "/etc/hosts in %s gives %s the address %s".formatted(source.name(), wanted, pinned);
+        if (pinned.toInetAddress().isLoopbackAddress()) {
+            RefusalDetail advice = TargetResolver.loopback(wanted, source.name());
+            return new Destinations(
+                    List.of(),
+                    null,
+                    List.of(note, advice.summary(), Remedy.join(advice.remedies())));
+        }
+        return map.get().owner(pinned) == null
+                ? Destinations.outside(note)
+                : new Destinations(
+                        connections(source, targets.find(pinned.toString()), service),
+                        null,
+                        List.of(note));
     }
 
     private @Nullable Destinations inDns(Target source, Service service) {
@@ -120,10 +134,33 @@ public record ConnectionResolver(
                 return new Destinations(
                         connections(source, replicas, service),
                         DnsQuery.isName(dnsName) ? dnsName : null,
-                        unused.isEmpty() ? List.of() : List.of(note));
+                        Stream.concat(
+                                        unused.isEmpty() ? Stream.empty() : Stream.of(note),
+                                        pausedAmong(replicas))
+                                .toList());
             }
         }
         return null;
+    }
+
+    /// Notes about paused replicas. Of several replicas, only those that fail are inspected, and a
+    /// paused one accepts the connection.
+    private Stream<String> pausedAmong(List<Target> replicas) {
+        if (replicas.size() == 1) {
+            return Stream.empty();
+        }
+        Set<String> paused =
+                names.containers().stream()
+                        .filter(it -> Readiness.PAUSED.label().equals(it.readiness()))
+                        .map(it -> it.container().address())
+                        .collect(Collectors.toSet());
+        return replicas.stream()
+                .filter(it -> paused.contains(String.valueOf(it.address())))
+                .limit(5)
+                .map(
+                        it ->
+                                "%s is paused, so its connections hang until you run `docker unpause %s` there"
+                                        .formatted(it.title(), ShellText.quote(it.name())));
     }
 
     ResolverFiles filesOf(Target source) {

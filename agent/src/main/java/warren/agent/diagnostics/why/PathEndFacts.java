@@ -14,6 +14,7 @@ import warren.agent.diagnostics.status.RouteLookup;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
+import warren.control.api.Remedy;
 import warren.control.text.ShellText;
 
 /// What one node finds at its own end of a path. Pure.
@@ -28,6 +29,9 @@ record PathEndFacts(
         List<DeviceChecks.State> devices) {
     /// Limits the findings so that the response fits in one datagram.
     private static final int MAX_FINDINGS = 4;
+
+    /// Other nodes recognise a pause by this end of the summary, so it must not change.
+    private static final String IS_PAUSED = " is paused";
 
     /// A container as its own node sees it.
     ///
@@ -54,6 +58,13 @@ record PathEndFacts(
                             "readiness", text + ", so DNS prefers ready replicas");
         }
 
+        Diagnosis pause(String node) {
+            return ProblemCode.CONTAINER_DOWN
+                    .of(title() + IS_PAUSED)
+                    .because("the kernel still accepts connections, but no process serves them")
+                    .fix(unpause(name, node));
+        }
+
         @Nullable Diagnosis finding() {
             if (cause != null) {
                 return cause;
@@ -76,6 +87,16 @@ record PathEndFacts(
                             .fix(
                                     "restart the container or attach it again, which restores its routes");
         }
+    }
+
+    static Remedy unpause(String container, String node) {
+        return Remedy.of(
+                "resume " + container + " on " + node,
+                "docker unpause " + ShellText.quote(container));
+    }
+
+    static boolean isPause(Diagnosis finding) {
+        return ProblemCode.CONTAINER_DOWN.matches(finding) && finding.summary().endsWith(IS_PAUSED);
     }
 
     /// The problems that can affect the path. A node that cannot configure itself has wrong routes,
@@ -124,7 +145,8 @@ record PathEndFacts(
                 || ProblemCode.VXLAN_BLOCKED.matches(finding);
     }
 
-    List<CheckResult> checks() {
+    /// @param node the name of this node
+    List<CheckResult> checks(String node) {
         List<CheckResult> checks = new ArrayList<>();
         findings().forEach(each -> checks.add(Steps.onPath(each)));
         if (checks.isEmpty() && local.stream().noneMatch(PathEndFacts::isDrop)) {
@@ -143,6 +165,10 @@ record PathEndFacts(
         for (ContainerState each : containers) {
             if (each.answers) {
                 checks.add(CheckResult.passed("container", each.title() + " answers its own node"));
+            }
+            if (each.readiness == Readiness.PAUSED) {
+                checks.add(CheckResult.failed("readiness", each.pause(node)));
+            } else if (each.answers) {
                 checks.add(each.readinessCheck());
             }
         }

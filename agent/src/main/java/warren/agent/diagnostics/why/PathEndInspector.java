@@ -93,7 +93,7 @@ public record PathEndInspector(
         var facts = new PathEndFacts(local, nat, routes, seen, connected);
         long clockMillis = host.instant().toEpochMilli();
         Long heardSeconds = peer == null ? null : secondsSinceReceived(peer);
-        return new PathEnd(name, clockMillis, heardSeconds, facts.checks());
+        return new PathEnd(name, clockMillis, heardSeconds, facts.checks(name));
     }
 
     /// The NAT between this node and others; null if there is none.

@@ -39,21 +39,39 @@ public final class PathExplainer {
     public WhyDetail why(WhyRequest request) throws IOException {
         List<WhyReport> parts = new ArrayList<>();
         String from = request.from();
-        List<Target> sources = from == null ? List.of(targets.node(null)) : sources(from, parts);
+        List<Target> named = from == null ? List.of(targets.node(null)) : targets.find(from);
+        List<Target> sources = from == null ? named : sources(from, named, parts);
         Target first = sources.getFirst();
-        String sourceName = from == null ? first.name() : label(from);
+        String sourceName = from == null ? first.name() : label(from, named);
         Service service = Service.parse(request.to(), targets);
         String name = service.name();
-        List<Target> owners = List.of();
+        List<Target> destinations = targets.find(name);
+        Placements.Found placed = Placements.Found.NOTHING;
         // A name that no node knows may still be a link that only the source has.
-        if (targets.find(name).isEmpty() && resolver.lookUp(first, service).isUnknown()) {
+        if (destinations.isEmpty() && resolver.inSource(first, service) == null) {
             Eviction eviction = targets.eviction(name);
             if (eviction != null) {
                 return WhyReport.failure(PathProblems.evicted(eviction.name()))
                         .finish(sourceName, service.toString());
             }
-            owners = owners(name, parts);
+            placed = placements.find(name);
         }
+        List<Target> owners = owners(name, placed, parts);
+        try {
+            parts.addAll(
+                    Replicas.inParallel(
+                            resolver.client(), jobs(sources, service, owners), this::run));
+        } catch (RefusedException e) {
+            throw placed.explain(e); // only now, because a source on another node may know the name
+        }
+        boolean isOnHostNetwork = first.isNode() && named.isEmpty();
+        if (isOnHostNetwork && isShortContainerName(service)) {
+            parts.add(WhyReport.failure(PathProblems.hostResolver(sourceName, name)));
+        }
+        return WhyReport.sum(parts).finish(sourceName, label(service, destinations, owners));
+    }
+
+    private List<Job> jobs(List<Target> sources, Service service, List<Target> owners) {
         List<Job> jobs = new ArrayList<>();
         for (Target source : sources) {
             if (owners.isEmpty()) {
@@ -62,12 +80,7 @@ public final class PathExplainer {
             owners.forEach(
                     it -> jobs.add(new Job(source, service.named(targets.handleFor(source, it)))));
         }
-        parts.addAll(Replicas.inParallel(resolver.client(), jobs, this::run));
-        boolean isOnHostNetwork = first.isNode() && from != null && targets.find(from).isEmpty();
-        if (isOnHostNetwork && isShortContainerName(service)) {
-            parts.add(WhyReport.failure(PathProblems.hostResolver(sourceName, name)));
-        }
-        return WhyReport.sum(parts).finish(sourceName, label(service, owners));
+        return jobs;
     }
 
     private WhyReport run(Job job) throws IOException {
@@ -104,40 +117,41 @@ public final class PathExplainer {
     }
 
     /// As in "db:5432", or "exporter at db:9187" for a sidecar.
-    private String label(Service service, List<Target> owners) throws RefusedException {
+    private static String label(Service service, List<Target> named, List<Target> owners) {
         List<String> reachedAt =
                 owners.stream().map(it -> service.named(it.name()).toString()).distinct().toList();
         return owners.isEmpty()
-                ? service.named(label(service.name())).toString()
+                ? service.named(label(service.name(), named)).toString()
                 : service.name() + " at " + NameList.of(reachedAt, 2);
     }
 
     /// The user's own word for an end, but a node's ID becomes its name.
-    private String label(String typed) throws RefusedException {
-        return targets.find(typed).stream()
+    private static String label(String typed, List<Target> named) {
+        return named.stream()
                 .filter(it -> it.isNode() && TargetResolver.parse(typed) == null)
                 .map(Target::name)
                 .findFirst()
                 .orElse(UserText.value(typed));
     }
 
-    private List<Target> sources(String name, List<WhyReport> notes) throws IOException {
-        List<Target> known = targets.find(name);
-        List<Target> found =
-                known.isEmpty()
-                        ? owners(name, notes)
-                        : Replicas.limit(known, Replicas.MAX_SOURCES, name, notes);
-        if (found.isEmpty()) {
-            throw targets.notFound(name);
+    private List<Target> sources(String name, List<Target> named, List<WhyReport> notes)
+            throws IOException {
+        if (!named.isEmpty()) {
+            return Replicas.limit(named, Replicas.MAX_SOURCES, name, notes);
         }
-        return found;
+        Placements.Found placed = placements.find(name);
+        if (placed.owners().isEmpty()) {
+            throw placed.explain(targets.notFound(name));
+        }
+        return owners(name, placed, notes);
     }
 
-    /// See [Placements#owners].
-    private List<Target> owners(String name, List<WhyReport> notes) throws IOException {
-        List<Target> owners =
-                Replicas.limit(placements.owners(name), Replicas.MAX_SOURCES, name, notes);
+    /// The owners to test. Adds a note about each, and about each container that is left out.
+    private static List<Target> owners(
+            String name, Placements.Found placed, List<WhyReport> notes) {
+        List<Target> owners = Replicas.limit(placed.owners(), Replicas.MAX_SOURCES, name, notes);
         owners.forEach(it -> notes.add(Placements.note(name, it)));
+        placed.unusable().forEach(it -> notes.add(WhyReport.note(it.summary())));
         return owners;
     }
 }

@@ -12,6 +12,7 @@ import static warren.control.api.Attempt.Outcome.UNKNOWN;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.Steps;
@@ -63,7 +64,13 @@ record PathVerdict(
                         ? LOCALHOST_ONLY
                         : NOTHING_LISTENS;
         Diagnosis uninspected = port.unasked() != null ? port.unasked() : path.unasked();
+        // A pause stops no packets, so it explains neither a refusal nor a lost ping.
+        Diagnosis pause = faults().filter(PathEndFacts::isPause).findFirst().orElse(null);
+        Diagnosis broken =
+                faults().filter(it -> !PathEndFacts.isPause(it)).findFirst().orElse(null);
+        Diagnosis absent = path.fault(ProblemCode.CONTAINER_MISSING, ProblemCode.CONTAINER_DOWN);
         return Stream.of(
+                        new Row(answered, STALLS, pause),
                         new Row(answered, STALLS, stall),
                         new Row(answered, CONNECTED, null),
                         // The configuration forbids the connection.
@@ -71,11 +78,7 @@ record PathVerdict(
                         new Row(true, ISOLATED, connection.isolation()),
                         new Row(true, REFUSED_BY_RULE, atDestination(port.refusal())),
                         // A node refuses connections to an address that has no container.
-                        new Row(
-                                refused,
-                                NO_PATH,
-                                path.fault(
-                                        ProblemCode.CONTAINER_MISSING, ProblemCode.CONTAINER_DOWN)),
+                        new Row(refused && !Objects.equals(absent, pause), NO_PATH, absent),
                         // The destination or a firewall has refused the connection.
                         new Row(refused, closedPort, closed),
                         new Row(
@@ -95,7 +98,7 @@ record PathVerdict(
                                 silent && predicted,
                                 UNKNOWN,
                                 path.fault(ProblemCode.CONTAINER_FIREWALL)),
-                        new Row(silent || !predicted, NO_PATH, faults().findFirst().orElse(null)),
+                        new Row(silent || !predicted, NO_PATH, broken),
                         new Row(true, predicted ? STALLS : NO_PATH, stall),
                         new Row(
                                 silent
@@ -111,6 +114,9 @@ record PathVerdict(
                                 PathProblems.vxlanBlocked(connection)),
                         // The path is in order, so only the port remains.
                         new Row(!silent || predicted, closedPort, closed),
+                        new Row(predicted, STALLS, pause),
+                        // The queue of connections of a paused server fills up.
+                        new Row(pings && reply.is(Reply.Kind.TIMED_OUT), NO_PATH, pause),
                         new Row(predicted, UNKNOWN, port.unasked()),
                         new Row(predicted, CONNECTED, null),
                         new Row(

@@ -2,14 +2,15 @@
 package warren.agent.diagnostics.why;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import warren.agent.container.NetworkMode;
+import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.problem.NameList;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.control.MalformedJsonException;
@@ -18,57 +19,82 @@ import warren.control.Message;
 import warren.control.RefusedException;
 import warren.control.api.Placement;
 import warren.control.api.RefusalDetail;
+import warren.control.api.Remedy;
 import warren.control.text.ShellText;
 
 /// Finds containers that Warren has not attached, such as sidecars. Gossip does not carry their
 /// names, so their nodes are asked. Thread-safe.
 ///
-/// @param local describes a container on this node; returns null if there is no such container
+/// @param local describes a container on this node, and may block
 public record Placements(
-        DiagnosticClient client,
-        TargetResolver targets,
-        Function<String, @Nullable NetworkMode> local) {
+        DiagnosticClient client, TargetResolver targets, Function<String, Placement> local) {
     /// Limits the requests that a misspelt name causes in a large cluster.
     private static final int MAX_ASKED = 64;
 
     /// See [MemberQuestion.Ask#PLACEMENT].
     public Placement handle(String name) {
-        return switch (local.apply(name)) {
-            case null -> new Placement(Placement.Kind.UNKNOWN, null);
-            case NetworkMode.Host _ -> new Placement(Placement.Kind.HOST, null);
-            case NetworkMode.Sidecar sidecar ->
-                    new Placement(Placement.Kind.SIDECAR, sidecar.owner());
-            case NetworkMode.Other _ -> new Placement(Placement.Kind.OTHER, null);
-        };
+        AsyncResult<Placement> found = client.async(() -> local.apply(name));
+        AsyncResult.await(client.host(), List.of(found), DiagnosticClient.REQUEST_TIMEOUT);
+        return Objects.requireNonNullElse(found.value(), Placement.NONE);
     }
 
-    /// The containers and nodes whose networks the containers with this name use. Empty if no node
-    /// that was asked has such a container.
+    /// What the nodes know about the containers with one name.
     ///
-    /// @throws RefusedException if none of the containers is connected to the overlay network
-    List<Target> owners(String name) throws RefusedException {
+    /// @param owners the containers and nodes whose networks those containers use
+    /// @param unusable why the remaining containers cannot be tested, the likeliest to matter first
+    record Found(List<Target> owners, List<RefusalDetail> unusable) {
+        static final Found NOTHING = new Found(List.of(), List.of());
+
+        /// Replaces the refusal of an unknown name, if more is known about that name.
+        RefusedException explain(RefusedException unknown) {
+            if (!owners.isEmpty() || unusable.isEmpty()) {
+                return unknown;
+            }
+            RefusalDetail first = unusable.getFirst();
+            List<String> others = unusable.stream().skip(1).map(RefusalDetail::summary).toList();
+            return (others.isEmpty() ? first : first.because(NameList.of(others, 3))).exception();
+        }
+    }
+
+    Found find(String name) throws RefusedException {
         List<Target> owners = new ArrayList<>();
-        RefusalDetail unattached = null;
-        for (Map.Entry<Target, Placement> each : askAll(name).entrySet()) {
-            Target node = each.getKey();
+        List<RefusalDetail> unusable = new ArrayList<>();
+        var replies = new ArrayList<>(askAll(name).entrySet());
+        replies.sort(Comparator.comparing(it -> state(it.getValue())));
+        for (Map.Entry<Target, Placement> each : replies) {
             Placement placement = each.getValue();
-            if (placement.kind() == Placement.Kind.HOST) {
-                owners.add(node);
-            } else if (placement.kind() != Placement.Kind.UNKNOWN) {
-                String owner = Objects.requireNonNullElse(placement.owner(), name);
-                targets.find(owner).stream()
+            if (placement.kind() != Placement.Kind.UNKNOWN
+                    || placement.state() == Placement.State.STOPPED) {
+                List<Target> found = owners(placement, each.getKey());
+                owners.addAll(found);
+                if (found.isEmpty()) {
+                    unusable.add(unusable(name, placement, each.getKey().name()));
+                }
+            }
+        }
+        return new Found(owners, unusable);
+    }
+
+    private List<Target> owners(Placement placement, Target node) throws RefusedException {
+        if (placement.state() == Placement.State.PAUSED) {
+            return List.of(); // a test of its owner would succeed
+        }
+        if (placement.kind() == Placement.Kind.HOST) {
+            return List.of(node);
+        }
+        String owner = placement.owner();
+        return owner == null
+                ? List.of()
+                : targets.find(owner).stream()
                         .filter(
                                 it ->
                                         !it.isNode()
                                                 && targets.nodeId(it).equals(targets.nodeId(node)))
-                        .forEach(owners::add);
-                unattached = unattached(name, owner, node.name());
-            }
-        }
-        if (owners.isEmpty() && unattached != null) {
-            throw unattached.exception();
-        }
-        return owners;
+                        .toList();
+    }
+
+    private static Placement.State state(Placement placement) {
+        return Objects.requireNonNullElse(placement.state(), Placement.State.UNKNOWN);
     }
 
     private Map<Target, Placement> askAll(String name) {
@@ -92,19 +118,50 @@ public record Placements(
         return found;
     }
 
-    private static RefusalDetail unattached(String name, String owner, String node) {
-        return RefusalDetail.of(
-                        name + " runs on " + node + ", but is on no Warren network at present")
-                .fix(
-                        "if " + owner + " keeps restarting, read its log on " + node,
-                        "docker logs " + ShellText.quote(owner))
-                .fix(
-                        "if " + owner + " is on a Docker bridge, connect it on " + node,
-                        "docker network connect warren " + ShellText.quote(owner))
-                .fix(
-                        "if "
-                                + owner
-                                + " has a `network_mode`, recreate it, because a sidecar loses its network when its main container restarts");
+    static RefusalDetail unusable(String name, Placement placement, String node) {
+        String quoted = ShellText.quote(name);
+        String owner = Objects.requireNonNullElse(placement.owner(), name);
+        Remedy readLog = Remedy.of("read its log on " + node, "docker logs " + quoted);
+        RefusalDetail unattached =
+                RefusalDetail.of(name + " runs on " + node + ", but is on no Warren network");
+        if (placement.owner() != null) {
+            unattached = unattached.because(name + " is a sidecar of " + owner);
+        }
+        return switch (state(placement)) {
+            case RESTARTING ->
+                    RefusalDetail.of(name + " keeps restarting on " + node)
+                            .because("it has exited, and Docker is waiting to start it again")
+                            .fix(readLog);
+            case STOPPED ->
+                    RefusalDetail.of(name + " is stopped on " + node)
+                            .fix("start it on " + node, "docker start " + quoted)
+                            .fix(readLog);
+            case PAUSED ->
+                    RefusalDetail.of(name + " is paused on " + node)
+                            .fix(PathEndFacts.unpause(name, node));
+            case ORPHANED ->
+                    unattached
+                            .because(
+                                    name
+                                            + " is a sidecar whose main container has stopped or restarted")
+                            .fix(
+                                    "once the main container runs, restart the sidecar on " + node,
+                                    "docker restart " + quoted)
+                            .fix("if the main container was replaced, recreate " + name);
+            case NETWORKING_OFF ->
+                    unattached.fix(
+                            "recreate "
+                                    + owner
+                                    + " on a Warren network, without `network_mode: none`");
+            case RUNNING ->
+                    unattached.fix(
+                            "connect " + owner + " on " + node,
+                            "docker network connect warren " + ShellText.quote(owner));
+            case UNKNOWN ->
+                    unattached.fix(
+                            "check the state and the networks of " + owner + " on " + node,
+                            "docker inspect " + ShellText.quote(owner));
+        };
     }
 
     /// Tells the user why the report is about `owner`.

@@ -9,13 +9,25 @@ import warren.agent.container.Ports;
 import warren.agent.names.Names;
 import warren.agent.problem.Refusal;
 import warren.control.RefusedException;
+import warren.control.text.NameText;
 
 /// A destination as the user has named it, and the port that the user asks about.
 record Service(String name, Ports ports) {
     private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+))(:[0-9]+)(/.*)?");
 
+    private static final Pattern URL =
+            Pattern.compile(
+                    "(?<scheme>[A-Za-z][A-Za-z0-9+.:-]{0,63})://(?:[^/]*@)?(?<host>\\[[0-9A-Fa-f:.]+]|[\\w.-]*)(?<port>:[0-9]+)?");
+
     /// Splits `NAME:PORT[/udp]`, unless all of it is a name. The default protocol is TCP.
     static Service parse(String wanted, TargetResolver targets) throws RefusedException {
+        Matcher url = URL.matcher(wanted);
+        if (url.lookingAt() && targets.find(wanted).isEmpty()) {
+            // The URL is not repeated, because it may contain a password.
+            throw Refusal.of(
+                    "the destination must be a name or an address, not a URL",
+                    "write " + withoutUrl(url));
+        }
         Matcher parts = WITH_PORT.matcher(wanted);
         if (!parts.matches() || !targets.find(wanted).isEmpty()) {
             return new Service(wanted, Ports.ALL);
@@ -29,6 +41,24 @@ record Service(String name, Ports ports) {
         } catch (IllegalArgumentException _) {
             throw Refusal.of("invalid port in " + wanted, "write NAME:PORT or NAME:PORT/udp");
         }
+    }
+
+    private static String withoutUrl(Matcher url) {
+        String scheme = url.group("scheme").toLowerCase(Locale.ROOT);
+        String defaultPort =
+                switch (scheme) {
+                    case "http", "ws" -> ":80";
+                    case "https", "wss" -> ":443";
+                    default -> ":PORT";
+                };
+        String host = url.group("host");
+        return (host.isEmpty() ? "NAME" : host)
+                + Objects.requireNonNullElse(url.group("port"), defaultPort)
+                + (scheme.equals("udp") ? "/udp" : "");
+    }
+
+    boolean isLocalhost() {
+        return NameText.spellings(name).stream().anyMatch("localhost"::equalsIgnoreCase);
     }
 
     Service named(String other) {

@@ -28,6 +28,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Eviction;
 import warren.control.RefusedException;
+import warren.control.api.RefusalDetail;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
 
@@ -217,6 +218,16 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         return null;
     }
 
+    static RefusalDetail loopback(String wanted, String source) {
+        return RefusalDetail.of(
+                        wanted
+                                + " is "
+                                + source
+                                + " itself, so the connection never enters the overlay network")
+                .fix(
+                        "to reach another container or a node, use its name, both here and in the application");
+    }
+
     RefusedException notFound(String wanted) {
         NetworkMap now = map.get();
         List<String> unreachable =
@@ -259,6 +270,9 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
     private @Nullable Member owner(IpAddress address) throws RefusedException {
         NetworkMap now = map.get();
         NodeId owner = now.owner(address);
+        if (owner == null && address.toInetAddress().isLoopbackAddress()) {
+            throw loopback(address.toString(), "the source").exception();
+        }
         if (owner == null) {
             boolean inside =
                     NodeAddress.inside(now.cluster()).stream().anyMatch(it -> it.contains(address));

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,12 +61,14 @@ class PathVerdictTest {
                                                         TARGET,
                                                         "/run/netns/web",
                                                         !state.equals("down"),
-                                                        state.equals("up"),
+                                                        state.matches("up|paused"),
                                                         null,
-                                                        Readiness.READY))
+                                                        state.equals("paused")
+                                                                ? Readiness.PAUSED
+                                                                : Readiness.READY))
                                 .toList(),
                         List.of());
-        return Steps.decode(Steps.encode(new PathEnd(name, clock, 1L, checks.checks())));
+        return Steps.decode(Steps.encode(new PathEnd(name, clock, 1L, checks.checks(name))));
     }
 
     private static Explanation explain(
@@ -196,6 +199,20 @@ class PathVerdictTest {
                         .cause()
                         .startsWith("the clock of b is " + text + " ahead"),
                 found.verdict());
+    }
+
+    @Test
+    void aPauseDoesNotHideABrokenPath() {
+        Explanation found =
+                explain(
+                        side("a", 0, null, "wg0", null),
+                        side("b", 0, null, "wg0", "paused"),
+                        "vxlan",
+                        true,
+                        false);
+        assertEquals(
+                List.of("vxlan-blocked", "container-down"),
+                found.findings().stream().map(Finding::code).toList());
     }
 
     private static Connection connection(Diagnosis isolation) {

@@ -2,14 +2,14 @@
 package warren.agent.docker;
 
 import java.util.Map;
-import warren.agent.container.NetworkMode;
+import warren.control.api.Placement;
 
 /// A running container, with the container whose network namespace it uses. Immutable.
 ///
 /// @param owner the container itself, unless it is a sidecar
-record Placement(DockerContainer container, String ownerId, DockerContainer owner) {
+record RunningContainer(DockerContainer container, String ownerId, DockerContainer owner) {
     /// @param containers by ID
-    static Placement of(
+    static RunningContainer of(
             String id, DockerContainer container, Map<String, DockerContainer> containers) {
         String ownerId = id;
         DockerContainer owner = container;
@@ -21,16 +21,31 @@ record Placement(DockerContainer container, String ownerId, DockerContainer owne
             owner = next;
             next = containers.get(owner.sidecarOf());
         }
-        return new Placement(container, ownerId, owner);
+        return new RunningContainer(container, ownerId, owner);
     }
 
-    NetworkMode mode() {
+    Placement.Kind kind() {
         if (owner.networkMode().equals("host")) {
-            return new NetworkMode.Host();
+            return Placement.Kind.HOST;
         }
         return container.sidecarOf().isEmpty() || isOrphaned()
-                ? new NetworkMode.Other()
-                : new NetworkMode.Sidecar(owner.name());
+                ? Placement.Kind.OTHER
+                : Placement.Kind.SIDECAR;
+    }
+
+    Placement placement() {
+        return new Placement(
+                kind(), kind() == Placement.Kind.SIDECAR ? owner.name() : null, state());
+    }
+
+    private Placement.State state() {
+        if (container.state().paused()) {
+            return Placement.State.PAUSED;
+        }
+        if (isOrphaned()) {
+            return Placement.State.ORPHANED;
+        }
+        return hasNetworkingOff() ? Placement.State.NETWORKING_OFF : Placement.State.RUNNING;
     }
 
     /// After its main container stops or restarts, a sidecar is left in the old namespace.

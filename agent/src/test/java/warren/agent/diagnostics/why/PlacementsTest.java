@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.control.Message;
+import warren.control.api.Placement;
+import warren.control.api.Remedy;
+
+public class PlacementsTest {
+    /// The reply as agents without `state` know it.
+    public record Older(Placement.Kind kind, @Nullable String owner) implements Message {}
+
+    @Test
+    void olderAndNewerAgentsReadEachOthersReplies() throws IOException {
+        var older = new Older(Placement.Kind.OTHER, null);
+        var newer = new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING);
+
+        assertEquals(older, Message.read(Older.class, newer.json()));
+        assertEquals(
+                new Placement(Placement.Kind.OTHER, null, null),
+                Message.read(Placement.class, older.json()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RESTARTING, docker logs db",
+        "STOPPED, docker start db; docker logs db",
+        "PAUSED, docker unpause db",
+        "ORPHANED, docker restart db",
+        "NETWORKING_OFF, ''",
+        "RUNNING, docker network connect warren db",
+        ", docker inspect db"
+    })
+    void offersOnlyTheCommandsThatFitTheState(Placement.State state, String commands) {
+        var refusal =
+                Placements.unusable("db", new Placement(Placement.Kind.OTHER, null, state), "b");
+
+        assertEquals(
+                commands,
+                refusal.remedies().stream()
+                        .map(Remedy::command)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.joining("; ")));
+    }
+}

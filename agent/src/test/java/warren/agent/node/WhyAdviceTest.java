@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.container.Availability;
+import warren.agent.container.ContainerNames;
+import warren.agent.container.Readiness;
+import warren.cluster.node.FastCurves;
+import warren.control.RefusedException;
+import warren.control.WhyRequest;
+import warren.control.api.Attempt;
+import warren.control.api.Remedy;
+import warren.control.api.Routes;
+import warren.control.api.WhyDetail;
+
+/// What `warren why` advises about a paused or mistyped destination. `web` runs on a.
+@ExtendWith(FastCurves.class)
+class WhyAdviceTest {
+    @TempDir(factory = Agents.InMemory.class)
+    Path directory;
+
+    @AutoClose private Agents agents;
+    private Agents.Agent a;
+    private Agents.Agent b;
+
+    @BeforeEach
+    void twoNodes() throws IOException {
+        agents = new Agents(directory, 1);
+        a = agents.init("a");
+        b = agents.join("b", a);
+        agents.pass(Duration.ofSeconds(5));
+        MemoryContainer.start(a, "web", null, null);
+        agents.pass(Duration.ofSeconds(20));
+    }
+
+    private WhyDetail why(String to) throws IOException {
+        return b.daemon().call(Routes.WHY, new WhyRequest("web", to));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void namesAPausedContainerAndItsNode(String node) throws IOException {
+        Agents.Agent on = node.equals("a") ? a : b;
+        MemoryContainer db = MemoryContainer.startUnnamed(on, "db", null, null);
+        on.host().namespaces().listen(db.address(), true, "0.0.0.0", 80);
+        on.host().namespaces().listen(db.address(), false, "0.0.0.0", 53);
+        var names =
+                new ContainerNames(
+                        "db", List.of(), "", Availability.of(Readiness.PAUSED), Map.of(), Set.of());
+        on.daemon().running().components().dataPlane.attachments.setNames(Map.of(db.key(), names));
+        agents.pass(Duration.ofSeconds(20));
+
+        for (String to : List.of("db", "db:80", "db:53/udp")) {
+            WhyDetail why = why(to);
+            assertEquals(
+                    Attempt.Outcome.STALLS, why.attempts().getFirst().outcome(), why::jsonText);
+            assertEquals(
+                    List.of(Remedy.of("resume db on " + node, "docker unpause db")),
+                    why.causeList().getFirst().remedies());
+        }
+        assertEquals(Attempt.Outcome.NOTHING_LISTENS, why("db:81").attempts().getFirst().outcome());
+
+        MemoryContainer.start(node.equals("a") ? b : a, "db", null, null);
+        agents.pass(Duration.ofSeconds(20));
+        String notes = why("db").evidence().toString();
+        assertTrue(notes.contains("db on " + node + " is paused"), notes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "localhost:5432, localhost is web itself",
+        "127.0.0.1:80, 127.0.0.1 is the source itself",
+        "http://db:5432/x, write db:5432",
+        "HTTPS://my_db/a@b, write my_db:443",
+        "jdbc:postgresql://me:secret@db/x, write db:PORT",
+        "udp://[fd00::1]:53, write [fd00::1]:53/udp"
+    })
+    void correctsTheDestination(String to, String advice) {
+        String text = assertThrows(RefusedException.class, () -> why(to)).problem().line();
+
+        assertTrue(text.contains(advice), text);
+        assertFalse(text.contains("secret"), text);
+    }
+}
