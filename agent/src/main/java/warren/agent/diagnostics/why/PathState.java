@@ -13,6 +13,7 @@ import warren.agent.diagnostics.status.PeerEvidence;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
+import warren.control.Step;
 import warren.control.api.Diagnosis;
 import warren.control.api.WhyDetail;
 
@@ -123,11 +124,19 @@ record PathState(
                 explanation.good() || !report.causes().isEmpty()
                         ? report.causes()
                         : List.of(
-                                ProblemCode.CONTAINER_UNREACHABLE
+                                codeOf(explanation)
                                         .of(node + " reports a fault on the path")
                                         .because(explanation.verdict()));
         return new PathState(
                 null, true, null, faults, report.others(), report.unrelated(), checksOf(report));
+    }
+
+    /// Classifies a report without problem codes by the text that the oldest release uses.
+    private static ProblemCode codeOf(Explanation explanation) {
+        List<Step> bad = explanation.steps().stream().filter(Step::isBad).toList();
+        return bad.size() == 1 && bad.getFirst().text().startsWith("small packets pass")
+                ? ProblemCode.MTU_BLACK_HOLE
+                : ProblemCode.CONTAINER_UNREACHABLE;
     }
 
     /// The state of a path whose source is on a node that does not answer.

@@ -51,6 +51,14 @@ record PathVerdict(
     /// none.
     record Row(boolean condition, Outcome outcome, @Nullable Diagnosis cause) {}
 
+    /// The verdict for a source on another node that cannot try its connections.
+    static PathVerdict predicted(
+            Connection connection, Reply reply, PortChecks.State port, PathState path) {
+        Diagnosis stall = path.fault(ProblemCode.MTU_BLACK_HOLE, ProblemCode.PACKET_LOSS);
+        // A node reports these problems only if some of its tests were answered.
+        return new PathVerdict(connection, reply, port, path, stall != null, stall, null, null);
+    }
+
     /// The first row that applies.
     Row decide() {
         boolean answered = reply.is(Reply.Kind.ANSWERED);
@@ -99,7 +107,8 @@ record PathVerdict(
                                 UNKNOWN,
                                 path.fault(ProblemCode.CONTAINER_FIREWALL)),
                         new Row(silent || !predicted, NO_PATH, broken),
-                        new Row(true, predicted ? STALLS : NO_PATH, stall),
+                        new Row(!predicted, NO_PATH, stall),
+                        new Row(predicted && closed == null, STALLS, stall),
                         new Row(
                                 silent
                                         && (predicted

@@ -90,7 +90,7 @@ record RemoteSource(
             throws IOException {
         PortChecks.State port = ports.check(connection);
         PathState path = port.forbids(connection) ? PathState.WORKING : paths.on(connection);
-        return new PathVerdict(connection, reply, port, path, false, null, null, null)
+        return PathVerdict.predicted(connection, reply, port, path)
                 .report(targets.node(null).name(), null);
     }
 

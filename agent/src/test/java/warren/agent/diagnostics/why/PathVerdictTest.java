@@ -215,7 +215,7 @@ class PathVerdictTest {
                 found.findings().stream().map(Finding::code).toList());
     }
 
-    private static Connection connection(Diagnosis isolation) {
+    static Connection connection(Diagnosis isolation) {
         IpAddress address = IpAddress.parse(TARGET);
         return new Connection(
                 new Target("a", "a", null, null, true),

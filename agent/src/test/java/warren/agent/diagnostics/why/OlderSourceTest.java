@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.control.Explanation;
+import warren.control.Finding;
+import warren.control.Step;
+import warren.control.api.Attempt;
+import warren.control.api.WhyDetail;
+
+/// Predictions from the report of an older agent at the source.
+class OlderSourceTest {
+    private static final String LOST = "small packets pass, but those of 1420 bytes are lost";
+
+    @ParameterizedTest
+    @CsvSource({
+        "mtu-black-hole, true, STALLS",
+        "packet-loss, true, STALLS",
+        ", true, STALLS",
+        "mtu-black-hole, false, NOTHING_LISTENS",
+        ", false, NOTHING_LISTENS",
+        "udp-blocked, true, NO_PATH",
+        "udp-blocked, false, NO_PATH"
+    })
+    void aPathThatPassesSomePacketsStillPassesAHandshake(
+            String code, boolean listens, Attempt.Outcome expected) {
+        var explanation =
+                new Explanation(
+                        false,
+                        LOST,
+                        List.of(new Step("a", "tunnel", Step.State.BAD, LOST + "; try again")),
+                        code == null
+                                ? List.of()
+                                : List.of(new Finding(code, "cause", "remedy", null, null)));
+        PathState path =
+                PathState.fromOlder(
+                        "a",
+                        new WhyDetail(
+                                explanation, null, List.of(), List.of(), List.of(), null, null));
+        Connection connection = PathVerdictTest.connection(null);
+        var port =
+                new PortChecks.State(
+                        null,
+                        true,
+                        null,
+                        null,
+                        listens ? null : PathProblems.refused(connection),
+                        null);
+
+        PathVerdict verdict =
+                PathVerdict.predicted(connection, Reply.notTried("a is older"), port, path);
+
+        assertEquals(expected, verdict.decide().outcome());
+    }
+}
