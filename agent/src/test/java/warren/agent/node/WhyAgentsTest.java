@@ -347,4 +347,12 @@ class WhyAgentsTest {
             pass(20);
         }
     }
+
+    @Test
+    void saysWhyAnAddressIsNotTriedEvenIfTheSourcesNodeIsLost() throws IOException {
+        agents.network().connect((one, other) -> one != a.host() && other != a.host());
+
+        assertSays(
+                "only addresses in the overlay network", why(c, "web", b.host().address() + ":80"));
+    }
 }

@@ -72,13 +72,12 @@ record RemoteSource(
             String reason,
             Replicas.Work<Connection, PathState> paths)
             throws IOException {
-        List<WhyReport> parts = new ArrayList<>();
+        ConnectionResolver.Destinations found = resolver.resolve(source, service);
+        List<WhyReport> parts =
+                new ArrayList<>(found.notes().stream().map(WhyReport::note).toList());
         List<Connection> connections =
                 Replicas.limit(
-                        resolver.resolve(source, service).connections(),
-                        Replicas.MAX_DESTINATIONS,
-                        service.name(),
-                        parts);
+                        found.connections(), Replicas.MAX_DESTINATIONS, service.name(), parts);
         parts.addAll(
                 Replicas.inParallel(
                         client, connections, it -> predict(it, Reply.notTried(reason), paths)));
