@@ -17,7 +17,7 @@ ready() {
 ready_for_tests() {
     ready
     ((EUID == 0)) || return 0
-    need_commands busybox dig ethtool ip nsenter unshare mount strace tcpdump ping iperf3 wg nft ps iptables curl openssl zsh man
+    need_commands busybox dig ethtool ip nsenter unshare mount strace tcpdump ping iperf3 wg nft ps iptables curl openssl zsh man python3
     [[ $(package_manager) != apt-get ]] || need_commands gpg gpgv apt-ftparchive createrepo_c rpmsign
     has fish || want_package fish
     has wireguard-go || want_package wireguard-go
