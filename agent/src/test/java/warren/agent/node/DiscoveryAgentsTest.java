@@ -163,9 +163,9 @@ class DiscoveryAgentsTest {
                         row.container().state());
                 Explanation why =
                         node.daemon().call(Routes.WHY, new WhyRequest(null, "web")).explanation();
+                assertEquals(state != Readiness.PAUSED, why.good(), why.toString());
                 assertTrue(
-                        why.good() && why.steps().toString().contains(") is " + state.label()),
-                        why.toString());
+                        why.steps().toString().contains(") is " + state.label()), why.toString());
             }
         }
         assertEquals(

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -42,7 +43,7 @@ class WhyAdviceTest {
 
     @BeforeEach
     void twoNodes() throws IOException {
-        agents = new Agents(directory, 1);
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
         a = agents.init("a");
         b = agents.join("b", a);
         agents.pass(Duration.ofSeconds(5));
@@ -79,8 +80,14 @@ class WhyAdviceTest {
 
         MemoryContainer.start(node.equals("a") ? b : a, "db", null, null);
         agents.pass(Duration.ofSeconds(20));
-        String notes = why("db").evidence().toString();
-        assertTrue(notes.contains("db on " + node + " is paused"), notes);
+        assertEquals(
+                Map.of(
+                        node,
+                        Attempt.Outcome.STALLS,
+                        node.equals("a") ? "b" : "a",
+                        Attempt.Outcome.CONNECTED),
+                why("db").attempts().stream()
+                        .collect(Collectors.toMap(Attempt::node, Attempt::outcome)));
     }
 
     @ParameterizedTest

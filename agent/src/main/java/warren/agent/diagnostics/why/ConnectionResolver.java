@@ -4,13 +4,9 @@ package warren.agent.diagnostics.why;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
-import warren.agent.container.Readiness;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.dns.DnsQuery;
 import warren.agent.dns.ResolverFiles;
@@ -30,7 +26,6 @@ import warren.control.RefusedException;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 import warren.control.text.NameText;
-import warren.control.text.ShellText;
 import warren.net.IpAddress;
 
 /// Decides which connections a source would make for a name: to which replicas, and on which
@@ -82,8 +77,7 @@ public record ConnectionResolver(
                 ? Destinations.outside(
                         "%s is the address of %2$s on its own network, whereas the name %2$s leads through Warren"
                                 .formatted(wanted, found.getFirst().name()))
-                : new Destinations(
-                        connections(source, found, service), null, pausedAmong(found).toList());
+                : new Destinations(connections(source, found, service), null, List.of());
     }
 
     /// Resolves a name as the source would: first in its `/etc/hosts`, and then in DNS. Null if
@@ -134,33 +128,10 @@ public record ConnectionResolver(
                 return new Destinations(
                         connections(source, replicas, service),
                         DnsQuery.isName(dnsName) ? dnsName : null,
-                        Stream.concat(
-                                        unused.isEmpty() ? Stream.empty() : Stream.of(note),
-                                        pausedAmong(replicas))
-                                .toList());
+                        unused.isEmpty() ? List.of() : List.of(note));
             }
         }
         return null;
-    }
-
-    /// Notes about paused replicas. Of several replicas, only those that fail are inspected, and a
-    /// paused one accepts the connection.
-    private Stream<String> pausedAmong(List<Target> replicas) {
-        if (replicas.size() == 1) {
-            return Stream.empty();
-        }
-        Set<String> paused =
-                names.containers().stream()
-                        .filter(it -> Readiness.PAUSED.label().equals(it.readiness()))
-                        .map(it -> it.container().address())
-                        .collect(Collectors.toSet());
-        return replicas.stream()
-                .filter(it -> paused.contains(String.valueOf(it.address())))
-                .limit(5)
-                .map(
-                        it ->
-                                "%s is paused, so its connections hang until you run `docker unpause %s` there"
-                                        .formatted(it.title(), ShellText.quote(it.name())));
     }
 
     ResolverFiles filesOf(Target source) {

@@ -4,9 +4,13 @@ package warren.agent.diagnostics.why;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.container.Readiness;
 import warren.agent.dns.DnsQuery;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.names.Names;
@@ -57,7 +61,8 @@ final class LocalSource {
         take(source, connections.size(), forMember);
         // As for an application, the DNS response waits until access rules admit the source.
         Diagnosis dns = client == null || name == null ? null : checkDns(source, client, name);
-        List<WhyReport> results = tryAll(connections, connections.size() == 1);
+        List<WhyReport> results =
+                tryAll(connections, connections.size() == 1 ? _ -> true : toPausedReplica());
         parts.addAll(results);
         if (dns != null) {
             // What breaks the connection, such as a lost route, may well break DNS too.
@@ -73,9 +78,21 @@ final class LocalSource {
         return WhyReport.sum(parts);
     }
 
-    private List<WhyReport> tryAll(List<Connection> connections, boolean thorough)
+    /// @param thorough selects the connections whose ends are inspected even if they work
+    private List<WhyReport> tryAll(List<Connection> connections, Predicate<Connection> thorough)
             throws IOException {
-        return Replicas.inParallel(tester.client(), connections, it -> tester.test(it, thorough));
+        return Replicas.inParallel(
+                tester.client(), connections, it -> tester.test(it, thorough.test(it)));
+    }
+
+    /// A paused container accepts connections, so only an inspection shows that transfers hang.
+    private Predicate<Connection> toPausedReplica() {
+        Set<String> paused =
+                names.containers().stream()
+                        .filter(it -> Readiness.PAUSED.label().equals(it.readiness()))
+                        .map(it -> it.container().address())
+                        .collect(Collectors.toSet());
+        return it -> paused.contains(it.address().toString());
     }
 
     /// Most clients fall back to IPv4, so a failure over IPv6 does not change the verdict.
@@ -85,7 +102,7 @@ final class LocalSource {
                 connections.stream()
                         .map(it -> it.at(NodeAddress.container(cluster, it.address())))
                         .toList();
-        List<Diagnosis> causes = WhyReport.sum(tryAll(overIpv6, false)).causes();
+        List<Diagnosis> causes = WhyReport.sum(tryAll(overIpv6, _ -> false)).causes();
         return causes.isEmpty()
                 ? List.of()
                 : List.of(

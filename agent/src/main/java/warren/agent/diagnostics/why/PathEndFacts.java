@@ -30,9 +30,6 @@ record PathEndFacts(
     /// Limits the findings so that the response fits in one datagram.
     private static final int MAX_FINDINGS = 4;
 
-    /// Other nodes recognise a pause by this end of the summary, so it must not change.
-    private static final String IS_PAUSED = " is paused";
-
     /// A container as its own node sees it.
     ///
     /// @param up whether the container's interface exists and is up
@@ -59,8 +56,8 @@ record PathEndFacts(
         }
 
         Diagnosis pause(String node) {
-            return ProblemCode.CONTAINER_DOWN
-                    .of(title() + IS_PAUSED)
+            return ProblemCode.CONTAINER_PAUSED
+                    .of(title() + " is paused")
                     .because("the kernel still accepts connections, but no process serves them")
                     .fix(unpause(name, node));
         }
@@ -93,10 +90,6 @@ record PathEndFacts(
         return Remedy.of(
                 "resume " + container + " on " + node,
                 "docker unpause " + ShellText.quote(container));
-    }
-
-    static boolean isPause(Diagnosis finding) {
-        return ProblemCode.CONTAINER_DOWN.matches(finding) && finding.summary().endsWith(IS_PAUSED);
     }
 
     /// The problems that can affect the path. A node that cannot configure itself has wrong routes,

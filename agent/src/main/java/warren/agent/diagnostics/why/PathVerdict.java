@@ -12,7 +12,6 @@ import static warren.control.api.Attempt.Outcome.UNKNOWN;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.Steps;
@@ -73,9 +72,11 @@ record PathVerdict(
                         : NOTHING_LISTENS;
         Diagnosis uninspected = port.unasked() != null ? port.unasked() : path.unasked();
         // A pause stops no packets, so it explains neither a refusal nor a lost ping.
-        Diagnosis pause = faults().filter(PathEndFacts::isPause).findFirst().orElse(null);
+        Diagnosis pause = path.fault(ProblemCode.CONTAINER_PAUSED);
         Diagnosis broken =
-                faults().filter(it -> !PathEndFacts.isPause(it)).findFirst().orElse(null);
+                faults().filter(it -> !ProblemCode.CONTAINER_PAUSED.matches(it))
+                        .findFirst()
+                        .orElse(null);
         Diagnosis absent = path.fault(ProblemCode.CONTAINER_MISSING, ProblemCode.CONTAINER_DOWN);
         return Stream.of(
                         new Row(answered, STALLS, pause),
@@ -86,7 +87,7 @@ record PathVerdict(
                         new Row(true, ISOLATED, connection.isolation()),
                         new Row(true, REFUSED_BY_RULE, atDestination(port.refusal())),
                         // A node refuses connections to an address that has no container.
-                        new Row(refused && !Objects.equals(absent, pause), NO_PATH, absent),
+                        new Row(refused, NO_PATH, absent),
                         // The destination or a firewall has refused the connection.
                         new Row(refused, closedPort, closed),
                         new Row(

@@ -211,7 +211,7 @@ class PathVerdictTest {
                         true,
                         false);
         assertEquals(
-                List.of("vxlan-blocked", "container-down"),
+                List.of("vxlan-blocked", "container-paused"),
                 found.findings().stream().map(Finding::code).toList());
     }
 

@@ -20,6 +20,9 @@ public final class WhySamples {
         var node = new Target("host-a", "host-a", null, null, true);
         Ports port = Ports.parse(":5432/tcp");
         var connection = new Connection(web, db, address, port, "back", null);
+        var silent =
+                new PathEndFacts.ContainerState(
+                        "db", "10.100.0.3", "/run/netns/db", true, false, null, Readiness.READY);
         return List.of(
                 PathProblems.isolated(web, List.of("front"), db, "back", List.of("back"), false),
                 PathProblems.isolated(
@@ -56,14 +59,7 @@ public final class WhySamples {
                                 address,
                                 port)
                         .closed(),
-                new PathEndFacts.ContainerState(
-                                "db",
-                                "10.100.0.3",
-                                "/run/netns/db",
-                                true,
-                                false,
-                                null,
-                                Readiness.READY)
-                        .finding());
+                silent.finding(),
+                silent.pause("host-b"));
     }
 }
