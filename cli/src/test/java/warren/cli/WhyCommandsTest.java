@@ -136,7 +136,15 @@ class WhyCommandsTest {
         agent.answer(
                 "/v1/why",
                 200,
-                new WhyDetail(explanation, "headline", List.of("note"), rows, problems, 1, 2)
+                new WhyDetail(
+                                explanation,
+                                "headline",
+                                List.of("note"),
+                                List.of(),
+                                rows,
+                                problems,
+                                1,
+                                2)
                         .jsonText());
 
         assertEquals(Exit.DONE, run("why", "web", "app:80"));

@@ -13,6 +13,7 @@ import warren.control.text.Printable;
 ///
 /// @param headline the verdict without its cause and remedies; null from older agents
 /// @param evidence what was tried, one sentence each
+/// @param notes the part of `evidence` that a table of several attempts does not replace
 /// @param attempts one for each destination; empty from older agents
 /// @param diagnoses the findings of `explanation` in their parts, in the same order
 /// @param causes how many of the first diagnoses explain the verdict; null from older agents
@@ -21,6 +22,7 @@ public record WhyDetail(
         @Inline Explanation explanation,
         @Nullable String headline,
         List<String> evidence,
+        List<String> notes,
         List<Attempt> attempts,
         List<Diagnosis> diagnoses,
         @Nullable Integer causes,
@@ -29,6 +31,7 @@ public record WhyDetail(
     public WhyDetail {
         headline = headline == null ? null : Printable.of(headline);
         evidence = evidence.stream().map(Printable::of).toList();
+        notes = notes.stream().map(Printable::of).toList();
         attempts = List.copyOf(attempts);
         diagnoses = Diagnosis.orConvert(diagnoses, explanation.findings());
     }

@@ -106,6 +106,7 @@ public final class PathExplainer {
                     List.of(),
                     List.of(),
                     List.of(),
+                    List.of(),
                     null,
                     null);
         }

@@ -206,6 +206,7 @@ record PathVerdict(
         return new WhyReport(
                 List.of(attempt),
                 evidence,
+                attempt.predicted() ? List.of(reply.text()) : List.of(),
                 causes,
                 problems,
                 path.unrelated(),

@@ -51,7 +51,8 @@ record RemoteSource(
         if (detail.headline() == null) {
             throw Refusal.of(detail.explanation().verdict(), null);
         }
-        return WhyReport.of(detail);
+        // Without a node, a problem and its commands would appear to come from this agent.
+        return WhyReport.of(detail).foundBy(name);
     }
 
     /// An older agent checks only the path between two addresses.

@@ -14,12 +14,14 @@ import warren.control.api.WhyDetail;
 
 /// The results for any number of connections, which add up to the answer of `warren why`. Pure.
 ///
+/// @param notes see [WhyDetail#notes]
 /// @param causes the problems that explain the failures
 /// @param others the other problems on the path
 /// @param unrelated the remaining problems of the source's node
 record WhyReport(
         List<Attempt> attempts,
         List<String> evidence,
+        List<String> notes,
         List<Diagnosis> causes,
         List<Diagnosis> others,
         List<Diagnosis> unrelated,
@@ -31,6 +33,7 @@ record WhyReport(
         return new WhyReport(
                 detail.attempts(),
                 detail.evidence(),
+                detail.attempts().size() == 1 ? detail.notes() : detail.evidence(),
                 detail.causeList(),
                 detail.others(),
                 detail.unrelated(),
@@ -39,17 +42,25 @@ record WhyReport(
 
     /// A failure that does not belong to a single attempt.
     static WhyReport failure(Diagnosis cause) {
-        return new WhyReport(List.of(), List.of(), List.of(cause), List.of(), List.of(), List.of());
+        return new WhyReport(
+                List.of(), List.of(), List.of(), List.of(cause), List.of(), List.of(), List.of());
     }
 
     /// Problems that do not explain the verdict.
     static WhyReport remarks(List<Diagnosis> problems) {
-        return new WhyReport(List.of(), List.of(), List.of(), problems, List.of(), List.of());
+        return new WhyReport(
+                List.of(), List.of(), List.of(), List.of(), problems, List.of(), List.of());
     }
 
     static WhyReport note(String sentence) {
         return new WhyReport(
-                List.of(), List.of(sentence), List.of(), List.of(), List.of(), List.of());
+                List.of(),
+                List.of(sentence),
+                List.of(sentence),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     /// Several attempts are shown as a table, which replaces the sentences about what each sent.
@@ -57,20 +68,12 @@ record WhyReport(
         List<Attempt> attempts = all(parts, WhyReport::attempts);
         return new WhyReport(
                 attempts,
-                all(
-                        parts,
-                        it ->
-                                attempts.size() > 1 && it.attempts.size() == 1
-                                        ? it.reasonForPrediction()
-                                        : it.evidence),
+                all(parts, attempts.size() > 1 ? WhyReport::notes : WhyReport::evidence),
+                all(parts, WhyReport::notes),
                 all(parts, WhyReport::causes),
                 all(parts, WhyReport::others),
                 all(parts, WhyReport::unrelated),
                 all(parts, WhyReport::steps));
-    }
-
-    private List<String> reasonForPrediction() {
-        return evidence.stream().limit(attempts.getFirst().predicted() ? 1 : 0).toList();
     }
 
     private static <T> List<T> all(List<WhyReport> parts, Function<WhyReport, List<T>> list) {
@@ -83,6 +86,7 @@ record WhyReport(
         return new WhyReport(
                 attempts,
                 evidence,
+                notes,
                 causes.stream().map(named).toList(),
                 others.stream().map(named).toList(),
                 unrelated.stream().map(named).toList(),
@@ -110,6 +114,7 @@ record WhyReport(
                 new Explanation(good, verdict, steps, Diagnosis.findings(all)),
                 headline,
                 evidence,
+                notes,
                 attempts,
                 all,
                 Math.min(causes.size(), all.size()),

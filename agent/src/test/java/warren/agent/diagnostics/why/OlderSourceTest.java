@@ -40,7 +40,14 @@ class OlderSourceTest {
                 PathState.fromOlder(
                         "a",
                         new WhyDetail(
-                                explanation, null, List.of(), List.of(), List.of(), null, null));
+                                explanation,
+                                null,
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                null,
+                                null));
         Connection connection = PathVerdictTest.connection(null);
         var port =
                 new PortChecks.State(
