@@ -191,6 +191,10 @@ class WhyAgentsTest {
                 "web and app share no network (web is on the network warren; app is on the networks back, front)",
                 assertRows("web", "app:80", "b ISOLATED"));
         assertSays("connect to the name app", assertRows("proxy", back + "40:80", "b ISOLATED"));
+
+        server(b, "vault", "web");
+        pass(5);
+        assertSays("vault also has an access rule", assertRows("proxy", "vault:80", "b ISOLATED"));
     }
 
     /// Creates a network, and returns its addresses without their last number.

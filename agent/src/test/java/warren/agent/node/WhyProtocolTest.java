@@ -33,7 +33,7 @@ class WhyProtocolTest {
         "web, b:514, b:514/udp"
     })
     void suggestsACommandThatSucceeds(String from, String asked, String meant) throws IOException {
-        agents = new Agents(directory, 1);
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
         Agents.Agent a = agents.init("a");
         Agents.Agent b = agents.join("b", a);
         b.configure("serve = 514");

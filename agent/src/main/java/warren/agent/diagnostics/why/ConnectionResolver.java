@@ -23,6 +23,7 @@ import warren.control.MalformedJsonException;
 import warren.control.MemberQuestion;
 import warren.control.Message;
 import warren.control.RefusedException;
+import warren.control.api.Diagnosis;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 import warren.control.text.NameText;
@@ -167,15 +168,23 @@ public record ConnectionResolver(
                 address,
                 ports,
                 names.title(network),
-                connected
-                        ? null
-                        : PathProblems.isolated(
-                                from,
-                                titles(own),
-                                to,
-                                names.title(network),
-                                titles(targets.addressesOf(to)),
-                                own.stream().anyMatch(it -> now.device(it) != null)));
+                connected ? null : isolation(from, own, to, address));
+    }
+
+    private Diagnosis isolation(Target from, List<IpAddress> own, Target to, IpAddress address) {
+        NetworkMap now = map.get();
+        Diagnosis isolated =
+                PathProblems.isolated(
+                        from,
+                        titles(own),
+                        to,
+                        names.title(targets.network(address)),
+                        titles(targets.addressesOf(to)),
+                        own.stream().anyMatch(it -> now.device(it) != null));
+        return names.withRules().contains(now.ipv4(address))
+                ? isolated.because(
+                        to.name() + " also has an access rule, which must admit the client too")
+                : isolated;
     }
 
     /// Containers reach a node at its address in the overlay network. The node publishes that
