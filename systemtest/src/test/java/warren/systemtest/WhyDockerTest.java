@@ -262,6 +262,16 @@ final class WhyDockerTest {
         cluster.onB.docker("rm", "--force", "crash").orFail();
     }
 
+    @Test
+    void aStoppedContainerIsFoundByItsAlias() {
+        run(cluster.onB, "shop-store-1", "name=front,alias=store", SERVER);
+        cluster.onB.docker("stop", "shop-store-1").orFail();
+
+        awaitOutput("shop-store-1 is stopped on b", "proxy", "store:80");
+        awaitOutput("docker start shop-store-1", "db", "store:80"); // the source is on another node
+        awaitOutput("docker start shop-store-1", "store", "proxy:80");
+    }
+
     private static void withRule(Docker docker, String container, String rule, Runnable test) {
         String nft =
                 "nsenter --net="

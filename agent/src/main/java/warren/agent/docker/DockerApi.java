@@ -66,4 +66,9 @@ interface DockerApi {
                 .filter(network -> network.path("Driver").stringValue("").equals(driver))
                 .toList();
     }
+
+    /// All containers, including those that are stopped.
+    default JsonNode containers() throws IOException {
+        return list("/containers/json?all=true", "containers");
+    }
 }

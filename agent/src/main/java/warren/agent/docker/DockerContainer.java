@@ -94,7 +94,7 @@ record DockerContainer(
     }
 
     /// The short ID and host name are in `Aliases` before Docker 25, and in `DNSNames` since.
-    private static List<String> names(String name, JsonNode endpoint) {
+    static List<String> names(String name, JsonNode endpoint) {
         Set<String> names = new LinkedHashSet<>(List.of(name));
         for (String field : List.of("DNSNames", "Aliases")) {
             endpoint.path(field)

@@ -180,10 +180,10 @@ public final class DockerEngine implements AutoCloseable, Feature {
     }
 
     /// Describes a Docker container on this node that has no Warren attachment of its own. Blocks
-    /// for a request to Docker if that container is not running.
+    /// for requests to Docker unless that container runs. If it does not, an alias finds it too.
     public Placement placement(String containerName) {
         Driver now = driver;
-        return now == null ? Placement.NONE : now.watch.placement(containerName);
+        return now == null ? Placement.NONE : now.watch.placements().find(containerName);
     }
 
     /// The files by which a running Docker container resolves names. Does not block.

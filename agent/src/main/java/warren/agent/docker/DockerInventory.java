@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Availability;
@@ -137,14 +136,6 @@ final class DockerInventory {
                 .filter(it -> it.getValue().state().running())
                 .map(it -> RunningContainer.of(it.getKey(), it.getValue(), containers))
                 .toList();
-    }
-
-    /// The names of the containers that have exited since the last resync.
-    Set<String> exited() {
-        return containers.values().stream()
-                .filter(it -> !it.state().running())
-                .map(DockerContainer::name)
-                .collect(Collectors.toSet());
     }
 
     DockerShares shares(Set<String> keys) {

@@ -26,7 +26,6 @@ import warren.agent.docker.DockerContainer.RuleSource;
 import warren.agent.host.Loop;
 import warren.agent.share.OwnDescriptions;
 import warren.control.api.Diagnosis;
-import warren.control.api.Placement;
 
 /// Runs on the Docker loop: follows events, publishes container names, and schedules resyncs.
 /// [#run] is confined to the loop; the other methods are thread-safe.
@@ -68,9 +67,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private volatile Map<String, RuleSource> ruleSources = Map.of();
     private volatile DockerShares shares = DockerShares.NONE;
     private volatile List<RunningContainer> running = List.of();
-    private volatile Set<String> warrenKeys = Set.of();
-    private volatile Set<String> exitedNames = Set.of();
-    private volatile Set<String> listedNames = Set.of();
+    private volatile List<RunningContainer> unattached = List.of();
 
     /// @param background runs blocking requests, each on its own thread
     /// @param wakeLoop makes the loop call [#run] soon
@@ -127,45 +124,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
                 .orElse(ResolverFiles.UNKNOWN);
     }
 
-    /// See [DockerEngine#placement].
-    Placement placement(String name) {
-        for (RunningContainer each : running) {
-            if (each.container().name().equals(name)) {
-                return each.container().keysIn(warrenKeys).isEmpty()
-                        ? each.placement()
-                        : Placement.NONE;
-            }
-        }
-        return switch (listedState(name)) {
-            case "restarting" ->
-                    new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING);
-            case "created", "exited" ->
-                    new Placement(Placement.Kind.UNKNOWN, null, Placement.State.STOPPED);
-            default -> Placement.NONE;
-        };
-    }
-
-    /// No event tells whether Docker will restart a container. A request may start a stopped
-    /// Docker, so it is made only while connected, and only for a container that has been seen.
-    private String listedState(String name) {
-        if (!subscription.isConnected()
-                || !(exitedNames.contains(name) || listedNames.contains(name))) {
-            return "";
-        }
-        try {
-            return listContainers()
-                    .valueStream()
-                    .filter(it -> DockerContainer.listedName(it).equals(name))
-                    .map(it -> it.path("State").stringValue(""))
-                    .findFirst()
-                    .orElse("");
-        } catch (IOException _) {
-            return ""; // it is still true that no such container runs
-        }
-    }
-
-    private JsonNode listContainers() throws IOException {
-        return docker.list("/containers/json?all=true", "containers");
+    DockerPlacements placements() {
+        return new DockerPlacements(docker, () -> unattached, subscription::isConnected);
     }
 
     /// Reports containers that run without their access rule: the rule was given as a label, an
@@ -254,18 +214,15 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         shares = inventory.shares(held);
         Map<String, ContainerNames> names = inventory.names(held, shares);
         ruleSources = inventory.ruleSources();
-        warrenKeys = held;
-        exitedNames = inventory.exited();
         running = inventory.running();
+        unattached = running.stream().filter(it -> it.container().keysIn(held).isEmpty()).toList();
         descriptions.set(shares.descriptions()); // before other nodes learn of them
         attachments.setNames(names);
         return names.size() == held.size();
     }
 
     private void resync(long nowNanos) throws IOException {
-        JsonNode listed = listContainers();
-        listedNames =
-                listed.valueStream().map(DockerContainer::listedName).collect(Collectors.toSet());
+        JsonNode listed = docker.containers();
         inventory.resync(
                 listed.valueStream()
                         .filter(DockerWatch::isRelevant)

@@ -247,16 +247,15 @@ class DockerWatchTest extends PluginTest {
         connect("first");
         requests.forEach(Runnable::run);
         pass(0);
-        assertEquals(new Placement(Kind.OTHER, null, State.RUNNING), watch.placement("web-1"));
-        assertEquals(new Placement(Kind.SIDECAR, "web-1", State.RUNNING), watch.placement("log-1"));
-        assertEquals(
-                new Placement(Kind.SIDECAR, "web-1", State.RUNNING), watch.placement("nested-1"));
-        assertEquals(new Placement(Kind.HOST, null, State.RUNNING), watch.placement("proxy-1"));
-        assertEquals(new Placement(Kind.HOST, null, State.RUNNING), watch.placement("helper-1"));
-        assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED), watch.placement("orphan-1"));
+        assertEquals(new Placement(Kind.OTHER, null, State.RUNNING), placement("web-1"));
+        assertEquals(new Placement(Kind.SIDECAR, "web-1", State.RUNNING), placement("log-1"));
+        assertEquals(new Placement(Kind.SIDECAR, "web-1", State.RUNNING), placement("nested-1"));
+        assertEquals(new Placement(Kind.HOST, null, State.RUNNING), placement("proxy-1"));
+        assertEquals(new Placement(Kind.HOST, null, State.RUNNING), placement("helper-1"));
+        assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED), placement("orphan-1"));
         emit("die", "web", "");
-        assertEquals(Placement.NONE, watch.placement("web-1"));
-        assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED), watch.placement("log-1"));
+        assertEquals(Placement.NONE, placement("web-1"));
+        assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED), placement("log-1"));
     }
 
     @Test
@@ -266,17 +265,17 @@ class DockerWatchTest extends PluginTest {
                 "{'Name':'/db','State':{'Running':true,'Restarting':true}}");
         String listed = "{'Names':['/web/link','/db'],'State':'restarting'}".replace('\'', '"');
         docker.containers(listed);
-        assertEquals(State.RESTARTING, watch.placement("db").state());
+        assertEquals(State.RESTARTING, placement("db").state());
 
         docker.containers(listed.replace("restarting", "exited"));
         pass(300);
         pass(0);
-        assertEquals(new Placement(Kind.UNKNOWN, null, State.STOPPED), watch.placement("db"));
-        assertEquals(Placement.NONE, watch.placement("link"));
+        assertEquals(new Placement(Kind.UNKNOWN, null, State.STOPPED, "db"), placement("db"));
+        assertEquals(Placement.NONE, placement("link"));
 
         endStream();
         pass(0);
-        assertEquals(Placement.NONE, watch.placement("db"));
+        assertEquals(Placement.NONE, placement("db"));
     }
 
     private void inspect(String listed, String inspected) throws Exception {
@@ -296,5 +295,9 @@ class DockerWatchTest extends PluginTest {
                 IpAddress.parse("10.100.0.2"),
                 "eth0",
                 rule);
+    }
+
+    private Placement placement(String name) {
+        return watch.placements().find(name);
     }
 }

@@ -8,9 +8,16 @@ import warren.control.Message;
 ///
 /// @param owner the container whose network a sidecar shares; null for other kinds
 /// @param state null from an older agent, and if the node has no such container
-public record Placement(Kind kind, @Nullable String owner, @Nullable State state)
+/// @param name the name of a stopped or restarting container, which an alias may have found; null
+///     for other containers, and from an older agent
+public record Placement(
+        Kind kind, @Nullable String owner, @Nullable State state, @Nullable String name)
         implements Message {
     public static final Placement NONE = new Placement(Kind.UNKNOWN, null, null);
+
+    public Placement(Kind kind, @Nullable String owner, @Nullable State state) {
+        this(kind, owner, state, null);
+    }
 
     /// `UNKNOWN` means that the node has no such container, or only a stopped one.
     public enum Kind {

@@ -118,7 +118,8 @@ public record Placements(
         return found;
     }
 
-    static RefusalDetail unusable(String name, Placement placement, String node) {
+    static RefusalDetail unusable(String wanted, Placement placement, String node) {
+        String name = Objects.requireNonNullElse(placement.name(), wanted);
         String quoted = ShellText.quote(name);
         String owner = Objects.requireNonNullElse(placement.owner(), name);
         Remedy readLog = Remedy.of("read its log on " + node, "docker logs " + quoted);

@@ -50,4 +50,14 @@ public class PlacementsTest {
                         .filter(Objects::nonNull)
                         .collect(Collectors.joining("; ")));
     }
+
+    @Test
+    void namesTheContainerThatAnAliasHasFound() {
+        var stopped =
+                new Placement(Placement.Kind.UNKNOWN, null, Placement.State.STOPPED, "shop-db-1");
+        var refusal = Placements.unusable("db", stopped, "b");
+
+        assertEquals("shop-db-1 is stopped on b", refusal.summary());
+        assertEquals("docker start shop-db-1", refusal.remedies().getFirst().command());
+    }
 }

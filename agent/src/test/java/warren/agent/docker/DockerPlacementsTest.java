@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.control.api.Placement;
+
+class DockerPlacementsTest {
+    private final FakeDocker docker = new FakeDocker();
+    private final DockerPlacements placements = new DockerPlacements(docker, List::of, () -> true);
+
+    @BeforeEach
+    void createNetworks() {
+        docker.answers.put(
+                "/networks",
+                """
+    [{"Name":"back","Driver":"warren"},{"Name":"plain","Driver":"bridge"}]""");
+    }
+
+    /// Returns the entry in Docker's list of a container with the alias `db`.
+    private String container(String name, String state, String network) {
+        String json =
+                """
+    {"Id":"%s","Names":["/%1$s"],"State":"%s",
+     "NetworkSettings":{"Networks":{"%s":{"EndpointID":"","Aliases":null}}}}"""
+                        .formatted(name, state, network);
+        docker.answers.put("/containers/" + name + "/json", json.replace("null", "[\"db\"]"));
+        return json;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "db, exited, back, shop-db-1",
+        "db, created, back, shop-db-1",
+        "DB.warren.internal, exited, back, shop-db-1",
+        "shop-db-1, exited, plain, shop-db-1",
+        "db, exited, plain,",
+        "db, running, back,",
+        "web, exited, back,"
+    })
+    void findsAStoppedContainerByItsAliasOnAWarrenNetwork(
+            String wanted, String state, String network, String found) {
+        docker.containers(container("shop-db-1", state, network));
+
+        assertEquals(found, placements.find(wanted).name());
+    }
+
+    @Test
+    void prefersTheReplicaThatKeepsRestarting() {
+        docker.containers(
+                container("db-2", "exited", "back"), container("db-1", "restarting", "back"));
+
+        assertEquals(
+                new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING, "db-1"),
+                placements.find("db"));
+    }
+}
