@@ -62,7 +62,8 @@ public final class PathExplainer {
                     Replicas.inParallel(
                             resolver.client(), jobs(sources, service, owners), this::run));
         } catch (RefusedException e) {
-            throw placed.explain(e); // only now, because a source on another node may know the name
+            // Only now, because a source on another node may know the name.
+            throw placed.explainIfUnknown(e, targets.notFound(name));
         }
         boolean isOnHostNetwork = first.isNode() && named.isEmpty();
         if (isOnHostNetwork && isShortContainerName(service)) {

@@ -45,6 +45,14 @@ public record Placements(
     record Found(List<Target> owners, List<RefusalDetail> unusable) {
         static final Found NOTHING = new Found(List.of(), List.of());
 
+        /// Keeps `refused` unless it says the same as `unknown`. Another node sends its refusal as
+        /// one line of text, which ends with that node's own hint.
+        RefusedException explainIfUnknown(RefusedException refused, RefusedException unknown) {
+            return refused.problem().error().startsWith(unknown.problem().error())
+                    ? explain(refused)
+                    : refused;
+        }
+
         /// Replaces the refusal of an unknown name, if more is known about that name.
         RefusedException explain(RefusedException unknown) {
             if (!owners.isEmpty() || unusable.isEmpty()) {

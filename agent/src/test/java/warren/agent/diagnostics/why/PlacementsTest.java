@@ -4,14 +4,17 @@ package warren.agent.diagnostics.why;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.problem.Refusal;
 import warren.control.Message;
 import warren.control.api.Placement;
+import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 
 public class PlacementsTest {
@@ -59,5 +62,19 @@ public class PlacementsTest {
 
         assertEquals("shop-db-1 is stopped on b", refusal.summary());
         assertEquals("docker start shop-db-1", refusal.remedies().getFirst().command());
+    }
+
+    @Test
+    void replacesOnlyTheRefusalOfAnUnknownName() {
+        var stopped = RefusalDetail.of("db is stopped on b");
+        var found = new Placements.Found(List.of(), List.of(stopped));
+        String error = "no node or running container named db";
+        var unknown = Refusal.of(error, "a hint");
+        var remote = Refusal.of(Refusal.of(error, "another hint").problem().line(), null);
+        var limited = Refusal.of("b has tried too many connections", "wait a few seconds");
+
+        assertEquals(stopped.problem(), found.explainIfUnknown(unknown, unknown).problem());
+        assertEquals(stopped.problem(), found.explainIfUnknown(remote, unknown).problem());
+        assertEquals(limited, found.explainIfUnknown(limited, unknown));
     }
 }
