@@ -7,10 +7,8 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.sockdiag.SocketDiag;
@@ -33,7 +31,12 @@ public final class SocketTable {
 
     /// @param address the address to which the socket is bound, such as `0.0.0.0`
     /// @param ipv6Only whether the socket is bound to `::`, and is known to refuse IPv4
-    public record Listener(IpAddress address, int port, boolean ipv6Only) {}
+    /// @param queueFull whether the socket's accept queue is known to be full
+    public record Listener(IpAddress address, int port, boolean ipv6Only, boolean queueFull) {
+        public Listener(IpAddress address, int port, boolean ipv6Only) {
+            this(address, port, ipv6Only, false);
+        }
+    }
 
     /// The established TCP connections.
     public static List<Connection> established() throws IOException {
@@ -41,31 +44,31 @@ public final class SocketTable {
     }
 
     public static List<Listener> listeners(boolean tcp) throws IOException {
-        return listeners(tcp, () -> SocketDiag.ipv6OnlyPorts(tcp));
+        return listeners(tcp, () -> SocketDiag.listeners(tcp));
     }
 
-    /// @param diag finds the ports with `IPV6_V6ONLY`, which `/proc` does not show
+    /// @param diag also knows `IPV6_V6ONLY` and the backlog, which `/proc` does not show
     static List<Listener> listeners(
-            boolean tcp, NetworkNamespace.Work<Set<Integer>, IOException> diag) throws IOException {
-        List<Connection> sockets = tcp ? read("tcp", LISTEN) : read("udp", UNCONNECTED);
-        Set<Integer> ipv6Only = new HashSet<>();
-        if (sockets.stream().anyMatch(it -> it.local.equals(ANY_IPV6))) {
-            try {
-                ipv6Only.addAll(diag.run());
-            } catch (IOException _) {
-                // The kernel's diag modules are optional, and most sockets on :: accept IPv4.
-            }
+            boolean tcp, NetworkNamespace.Work<List<SocketDiag.Entry>, IOException> diag)
+            throws IOException {
+        try {
+            return diag.run().stream().map(SocketTable::listener).distinct().toList();
+        } catch (IOException _) {
+            // The kernel's diag modules are optional, and most sockets on :: accept IPv4.
+            List<Connection> sockets = tcp ? read("tcp", LISTEN) : read("udp", UNCONNECTED);
+            return sockets.stream()
+                    .map(it -> new Listener(it.local, it.localPort, false))
+                    .distinct()
+                    .toList();
         }
-        return sockets.stream()
-                .map(
-                        it ->
-                                new Listener(
-                                        it.local,
-                                        it.localPort,
-                                        it.local.equals(ANY_IPV6)
-                                                && ipv6Only.contains(it.localPort)))
-                .distinct()
-                .toList();
+    }
+
+    private static Listener listener(SocketDiag.Entry socket) {
+        return new Listener(
+                unmapped(socket.address()),
+                socket.port(),
+                socket.ipv6Only() && socket.address().equals(ANY_IPV6),
+                socket.queueFull());
     }
 
     private static List<Connection> read(String protocol, String state) throws IOException {
@@ -99,7 +102,10 @@ public final class SocketTable {
         for (int i = 0; i < hex.length(); i += 8) {
             bytes.putInt(HexFormat.fromHexDigits(hex, i, i + 8));
         }
-        IpAddress address = IpAddress.of(bytes.array());
+        return unmapped(IpAddress.of(bytes.array()));
+    }
+
+    private static IpAddress unmapped(IpAddress address) {
         return address.high() == 0 && address.low() >>> 32 == 0xffff
                 ? IpAddress.v4((int) address.low())
                 : address;

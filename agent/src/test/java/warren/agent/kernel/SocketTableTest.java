@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.sockdiag.SocketDiag;
 import warren.net.IpAddress;
 
 @Tag("root")
@@ -74,7 +75,7 @@ class SocketTableTest {
 
     @Test
     void assumesBothFamiliesWithoutTheDiagModules() throws IOException {
-        NetworkNamespace.Work<Set<Integer>, IOException> missing =
+        NetworkNamespace.Work<List<SocketDiag.Entry>, IOException> missing =
                 () -> {
                     throw new IOException("list sockets: ENOENT");
                 };

@@ -2,17 +2,16 @@
 package warren.linux.sockdiag;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import warren.linux.libc.SocketCalls;
 import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.NetlinkRequest;
 import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
+import warren.net.IpAddress;
 
 /// Asks the kernel about the sockets of the calling thread's network namespace.
 public final class SocketDiag {
@@ -27,27 +26,30 @@ public final class SocketDiag {
 
     private SocketDiag() {}
 
-    /// A socket that is bound to `::`.
-    private record Wildcard(int port, boolean ipv6Only) {}
+    /// A listening TCP socket, or an unconnected UDP socket.
+    ///
+    /// @param ipv6Only whether the socket has the option `IPV6_V6ONLY`
+    /// @param queueFull whether TCP drops new connections until the server calls `accept`
+    public record Entry(IpAddress address, int port, boolean ipv6Only, boolean queueFull) {}
 
-    /// The ports at which sockets listen on `::`, all of them with `IPV6_V6ONLY`.
+    /// Lists the sockets of both address families.
     ///
     /// @throws IOException if the kernel lacks the module `tcp_diag` or `udp_diag`
-    public static Set<Integer> ipv6OnlyPorts(boolean tcp) throws IOException {
+    public static List<Entry> listeners(boolean tcp) throws IOException {
         try (NetlinkSocket socket = NetlinkSocket.open(NETLINK_SOCK_DIAG)) {
-            List<Wildcard> found = socket.dump(request(tcp), SocketDiag::decode);
-            Set<Integer> ports = new HashSet<>();
-            found.forEach(it -> ports.add(it.port));
-            found.stream().filter(it -> !it.ipv6Only).forEach(it -> ports.remove(it.port));
-            return ports;
+            List<Entry> found = new ArrayList<>();
+            for (int family : List.of(SocketCalls.AF_INET, SocketCalls.AF_INET6)) {
+                found.addAll(socket.dump(request(family, tcp), SocketDiag::decode));
+            }
+            return found;
         }
     }
 
     /// Writes `struct inet_diag_req_v2`. An unconnected UDP socket has the state `TCP_CLOSE`.
-    private static NetlinkRequest request(boolean tcp) {
+    private static NetlinkRequest request(int family, boolean tcp) {
         PayloadWriter query =
                 new PayloadWriter()
-                        .field8(SocketCalls.AF_INET6)
+                        .field8(family)
                         .field8(tcp ? IPPROTO_TCP : IPPROTO_UDP)
                         .field16(0) // idiag_ext and padding
                         .field32(1 << (tcp ? TCP_LISTEN : TCP_CLOSE));
@@ -57,16 +59,21 @@ public final class SocketDiag {
         return new NetlinkRequest("list sockets", SOCK_DIAG_BY_FAMILY, 0, query);
     }
 
-    /// Reads `struct inet_diag_msg`. Returns null for a socket that is bound to one address.
-    private static @Nullable Wildcard decode(PayloadReader in) {
-        in.skip(4); // family, state, timer and retransmissions
+    /// Reads `struct inet_diag_msg`.
+    private static Entry decode(PayloadReader in) {
+        int addressLength = in.field8() == SocketCalls.AF_INET ? 4 : 16;
+        boolean listening = in.field8() == TCP_LISTEN;
+        in.skip(2); // timer and retransmissions
         int port = (in.field8() << 8) | in.field8();
         in.skip(2); // remote port
-        boolean wildcard = Arrays.equals(in.fieldBytes(16), new byte[16]);
-        in.skip(16 + 4 + 8); // remote address, interface and cookie
-        in.skip(5 * 4); // expiry, both queues, user and inode
+        IpAddress address = IpAddress.of(Arrays.copyOf(in.fieldBytes(16), addressLength));
+        in.skip(16 + 4 + 8 + 4); // remote address, interface, cookie and expiry
+        int queued = in.field32();
+        int backlog = in.field32();
+        in.skip(2 * 4); // user and inode
         AttributeReader attributes = in.attributes();
         boolean ipv6Only = attributes.seek(INET_DIAG_SKV6ONLY) && attributes.u8() != 0;
-        return wildcard ? new Wildcard(port, ipv6Only) : null;
+        // The queue holds one more than the backlog: see sk_acceptq_is_full in include/net/sock.h.
+        return new Entry(address, port, ipv6Only, listening && queued > backlog);
     }
 }

@@ -48,13 +48,48 @@ record Listeners(
         return sockets.stream().filter(it -> it.port() == ports.first()).toList();
     }
 
+    /// Why connections time out; null unless a socket that would receive them has a full queue.
+    @Nullable Diagnosis overloaded() {
+        List<SocketTable.Listener> matching = atPort().stream().filter(this::accepts).toList();
+        int best = matching.stream().mapToInt(this::rank).min().orElse(0);
+        List<Boolean> full =
+                matching.stream()
+                        .filter(it -> rank(it) == best)
+                        .map(SocketTable.Listener::queueFull)
+                        .toList();
+        if (!full.contains(true)) {
+            return null;
+        }
+        return ProblemCode.CONTAINER_FIREWALL
+                .of(name + " is not accepting connections on " + Connection.portText(ports))
+                .because(
+                        full.contains(false)
+                                ? "several sockets share the port, and the accept queue of at least one is full, so some connections time out"
+                                : "the server listens, but its accept queue is full, so new connections time out")
+                .fix(
+                        "check in the log of "
+                                + name
+                                + " whether its server hangs, and restart it if so")
+                .fix("if the server is only busy, give it more workers or a larger listen backlog");
+    }
+
+    /// The kernel prefers the exact address, then `0.0.0.0`, then `::`. Among sockets with
+    /// `SO_REUSEPORT`, it chooses by a hash and ignores their queues.
+    private int rank(SocketTable.Listener socket) {
+        if (socket.address().equals(address)) {
+            return 0;
+        }
+        return socket.address().isV4() ? 1 : 2;
+    }
+
     /// Why no socket accepts the connection; null if a socket does.
     @Nullable Diagnosis closed() {
         if (accepting() != null) {
             return null;
         }
         String port = Connection.portText(ports);
-        List<IpAddress> bound = atPort().stream().map(SocketTable.Listener::address).toList();
+        List<IpAddress> bound =
+                atPort().stream().map(SocketTable.Listener::address).distinct().toList();
         if (bound.isEmpty()) {
             return unbound();
         }

@@ -92,7 +92,8 @@ public record PortInspector(
                 admitsPing,
                 substitute,
                 sockets == null ? null : Objects.toString(sockets.accepting(), null),
-                sockets == null || substitute != null ? null : sockets.closed());
+                sockets == null || substitute != null ? null : sockets.closed(),
+                sockets == null ? null : sockets.overloaded());
     }
 
     /// @param source null for a node

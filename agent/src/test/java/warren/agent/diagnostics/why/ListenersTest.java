@@ -13,16 +13,18 @@ import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 
 class ListenersTest {
-    /// @param bound addresses, where `::only` stands for `::` with `IPV6_V6ONLY`
+    /// @param bound addresses, where `::only` stands for `::` with `IPV6_V6ONLY`, and a
+    ///     leading `!` marks a full accept queue
     static Listeners of(String address, String bound, int port) {
         var sockets =
                 Stream.of(bound.split(" "))
                         .map(
                                 it ->
                                         new SocketTable.Listener(
-                                                IpAddress.parse(it.replace("only", "")),
+                                                IpAddress.parse(it.replaceAll("only|!", "")),
                                                 port,
-                                                it.endsWith("only")))
+                                                it.endsWith("only"),
+                                                it.startsWith("!")))
                         .toList();
         return new Listeners(
                 sockets,
@@ -60,5 +62,25 @@ class ListenersTest {
         assertTrue(
                 problem == null ? closed == null : closed.line().startsWith(problem),
                 String.valueOf(closed));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.0.0.0, 5432,",
+        "!0.0.0.0, 5433,",
+        "!0.0.0.0, 5432, new connections time out",
+        "!10.100.0.3 0.0.0.0, 5432, new connections time out",
+        "!:: ::, 5432, some connections time out",
+        "!0.0.0.0 10.100.0.3, 5432,",
+        "!:: 0.0.0.0, 5432,",
+        "!127.0.0.1 !::only, 5432,"
+    })
+    void reportsAFullQueueOnlyIfItsSocketReceivesTheConnection(
+            String bound, int port, String words) {
+        Diagnosis overloaded = of("10.100.0.3", bound, port).overloaded();
+
+        assertTrue(
+                words == null ? overloaded == null : overloaded.line().contains(words),
+                String.valueOf(overloaded));
     }
 }
