@@ -171,11 +171,14 @@ public final class PathProblems {
                     blocked.fix(
                             "if the server accepts only IPv6, configure it to listen on 0.0.0.0 too");
         }
-        return reply != Reply.Kind.TIMED_OUT
+        if (reply != Reply.Kind.TIMED_OUT) {
+            return blocked;
+        }
+        blocked = blocked.because(to.name() + " answers pings");
+        return listener != null
                 ? blocked
-                : blocked.because(to.name() + " answers pings")
-                        .fix(
-                                "check whether the server hangs, so that its queue of connections is full");
+                : blocked.fix(
+                        "check whether the server hangs, so that its queue of connections is full");
     }
 
     /// The rules match only the node's overlay address, so that its public addresses stay closed.

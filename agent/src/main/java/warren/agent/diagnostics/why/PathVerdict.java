@@ -98,6 +98,11 @@ record PathVerdict(
                                 refused && port.listener() == null,
                                 NOTHING_LISTENS,
                                 refused ? PathProblems.refused(connection) : null),
+                        // A server that has stopped accepting connections ignores new ones.
+                        new Row(
+                                reply.is(Reply.Kind.TIMED_OUT) && pause == null,
+                                NO_PATH,
+                                atDestination(port.overloaded())),
                         // A node or the path between the nodes is broken.
                         new Row(
                                 silent && (!path.connected() || connection.isToAgent()),

@@ -32,8 +32,9 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
             @Nullable Integer admittedPort,
             @Nullable String listener,
             @Nullable Diagnosis closed,
+            @Nullable Diagnosis overloaded,
             @Nullable Diagnosis unasked) {
-        static final State NOTHING_KNOWN = new State(null, false, null, null, null, null);
+        static final State NOTHING_KNOWN = new State(null, false, null, null, null, null, null);
 
         /// What the reply to another source shows about a destination without a rule.
         static State seenFromOutside(Connection connection, Reply reply) {
@@ -43,6 +44,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                     null,
                     null,
                     reply.is(Reply.Kind.REFUSED) ? PathProblems.refused(connection) : null,
+                    null,
                     null);
         }
 
@@ -85,6 +87,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                     null,
                     null,
                     null,
+                    null,
                     hasRule ? PathProblems.ruleUnknown(to) : PathProblems.uninspected(to));
         }
         CheckResult rule = Steps.decode(detail.rule(), ProblemCode.ACCESS_DENIED);
@@ -95,6 +98,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                 port != null && port > 0 && port <= Ports.ALL.last() ? port : null,
                 detail.listener(),
                 detail.closed(),
+                detail.overloaded(),
                 null);
     }
 

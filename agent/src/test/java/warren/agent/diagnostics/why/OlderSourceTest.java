@@ -56,6 +56,7 @@ class OlderSourceTest {
                         null,
                         null,
                         listens ? null : PathProblems.refused(connection),
+                        null,
                         null);
 
         PathVerdict verdict =

@@ -231,7 +231,7 @@ class PathVerdictTest {
     @EnumSource
     void theModelNeverOverrulesTheAttempt(Reply.Kind kind) {
         Diagnosis problem = ProblemCode.ROUTE_CONFLICT.of("cause", "remedy");
-        for (int facts = 0; facts < 1 << 10; facts++) {
+        for (int facts = 0; facts < 1 << 11; facts++) {
             BitSet has = BitSet.valueOf(new long[] {facts});
             var port =
                     new PortChecks.State(
@@ -240,6 +240,7 @@ class PathVerdictTest {
                             null,
                             has.get(1) ? "0.0.0.0" : null,
                             has.get(2) ? problem : null,
+                            has.get(10) ? problem : null,
                             has.get(9) ? problem : null);
             var path =
                     new PathState(
@@ -271,5 +272,16 @@ class PathVerdictTest {
                 assertEquals(kind == Reply.Kind.ANSWERED, good, verdict::toString);
             }
         }
+    }
+
+    @Test
+    void aFullQueueOfConnectionsExplainsATimeout() {
+        Diagnosis full = ListenersTest.of(TARGET, "!0.0.0.0", 5432).overloaded();
+        var port = new PortChecks.State(null, true, null, "0.0.0.0", null, full, null);
+        var reply = new Reply(Reply.Kind.TIMED_OUT, "", Duration.ZERO);
+        var verdict =
+                new PathVerdict(
+                        connection(null), reply, port, PathState.WORKING, true, null, null, null);
+        assertEquals(full.on("b"), verdict.decide().cause());
     }
 }
