@@ -4,6 +4,7 @@ package warren.agent.host;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Locale;
 import warren.control.MemberQuestion;
 
 /// The format of diagnostic requests and responses on the [AgentSocket].
@@ -62,9 +63,10 @@ public final class DiagnosticDatagram {
         return Arrays.equals(json, padded(ECHO, json.length));
     }
 
-    /// Whether the JSON is a `why` request, as agents write it.
-    public static boolean isWhy(byte[] json) {
-        return new String(json, StandardCharsets.ISO_8859_1).startsWith("{\"ask\":\"why\"");
+    /// Whether the JSON is a request of this kind, as agents write it.
+    public static boolean asks(byte[] json, MemberQuestion.Ask kind) {
+        return new String(json, StandardCharsets.ISO_8859_1)
+                .startsWith("{\"ask\":\"" + kind.name().toLowerCase(Locale.ROOT) + "\"");
     }
 
     /// Appends spaces, which JSON ignores. Never shortens.

@@ -8,17 +8,18 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.RequestQueue.RequestId;
 import warren.agent.host.AgentSocket;
 import warren.agent.host.DiagnosticDatagram;
 import warren.agent.host.Host;
 import warren.cluster.node.BoundedMap;
+import warren.control.MemberQuestion;
 import warren.net.IpAddress;
 
 /// Exchanges requests and responses with other members' agents, over UDP inside the tunnel.
@@ -26,11 +27,8 @@ import warren.net.IpAddress;
 public final class DiagnosticTransport {
     private static final Logger LOG = System.getLogger(DiagnosticTransport.class.getName());
 
-    /// How many requests are handled at once. Excess requests are dropped; their senders retry.
-    private static final int MAX_CONCURRENT = 16;
-
-    /// How many of the concurrent requests may come from one member.
-    private static final int MAX_PER_MEMBER = 4;
+    /// Bounds the memory of waiting requests. No agent sends a longer request, except for an echo.
+    private static final int MAX_REQUEST_LENGTH = 16_384;
 
     private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(350);
 
@@ -40,19 +38,18 @@ public final class DiagnosticTransport {
         byte @Nullable [] handle(IpAddress from, byte[] request) throws IOException;
     }
 
-    private record RequestId(IpAddress peer, long number) {}
-
     private final Host host;
 
     private final Handler handler;
     private final AtomicLong numbers;
     private final Map<RequestId, byte[]> responses = new ConcurrentHashMap<>();
 
-    /// The requests in progress. A `why` takes seconds and waits for requests to other nodes, so it
-    /// has its own limits, and cannot starve such requests.
-    private final Set<RequestId> whyInProgress = ConcurrentHashMap.newKeySet();
+    /// Slow kinds of requests have their own queues, so that they cannot starve the others. A `why`
+    /// waits for requests to other nodes, and a `side` waits for pings.
+    private final RequestQueue whyRequests;
 
-    private final Set<RequestId> othersInProgress = ConcurrentHashMap.newKeySet();
+    private final RequestQueue sideRequests;
+    private final RequestQueue otherRequests;
 
     /// The latest responses. On a slow or lossy path, copies of a request still arrive after it
     /// was handled, and must not repeat its tests.
@@ -69,6 +66,9 @@ public final class DiagnosticTransport {
         this.socket = socket;
         this.handler = handler;
         this.numbers = new AtomicLong(host.random().nextLong());
+        this.whyRequests = new RequestQueue(host);
+        this.sideRequests = new RequestQueue(host);
+        this.otherRequests = new RequestQueue(host);
         socket.subscribe(this::receive);
     }
 
@@ -78,7 +78,7 @@ public final class DiagnosticTransport {
     /// @return null if no response arrived in time
     byte @Nullable [] request(IpAddress member, byte[] request, Supplier<Duration> timeout) {
         RequestId id = new RequestId(member, numbers.getAndIncrement());
-        byte[] datagram = DiagnosticDatagram.request(id.number, request);
+        byte[] datagram = DiagnosticDatagram.request(id.number(), request);
         long startNanos = host.nanoTime();
         responses.put(id, new byte[0]);
         BooleanSupplier answered = () -> Objects.requireNonNull(responses.get(id)).length > 0;
@@ -130,45 +130,35 @@ public final class DiagnosticTransport {
             respond(id, content);
         } else if (earlier != null) {
             socket.send(from, earlier);
-        } else {
-            admit(
-                    id,
-                    content,
-                    DiagnosticDatagram.isWhy(content) ? whyInProgress : othersInProgress);
+        } else if (content.length <= MAX_REQUEST_LENGTH) {
+            queueFor(content).submit(id, () -> respond(id, content));
         }
     }
 
-    /// Runs on the socket's thread, which alone adds to `inProgress`.
-    private void admit(RequestId id, byte[] request, Set<RequestId> inProgress) {
-        long fromPeer = inProgress.stream().filter(it -> it.peer.equals(id.peer)).count();
-        if (fromPeer < MAX_PER_MEMBER && inProgress.size() < MAX_CONCURRENT && inProgress.add(id)) {
-            host.start(
-                    "diagnostic",
-                    () -> {
-                        try {
-                            respond(id, request);
-                        } finally {
-                            inProgress.remove(id);
-                        }
-                    });
+    private RequestQueue queueFor(byte[] request) {
+        if (DiagnosticDatagram.asks(request, MemberQuestion.Ask.WHY)) {
+            return whyRequests;
         }
+        return DiagnosticDatagram.asks(request, MemberQuestion.Ask.SIDE)
+                ? sideRequests
+                : otherRequests;
     }
 
     private void respond(RequestId id, byte[] request) {
         try {
-            byte[] response = handler.handle(id.peer, request);
+            byte[] response = handler.handle(id.peer(), request);
             if (response != null) {
-                byte[] datagram = DiagnosticDatagram.response(id.number, response);
+                byte[] datagram = DiagnosticDatagram.response(id.number(), response);
                 if (!DiagnosticDatagram.isEcho(request)) {
                     sent.put(id, datagram);
                 }
-                socket.send(id.peer, datagram);
+                socket.send(id.peer(), datagram);
             }
         } catch (IOException e) {
             LOG.log(
                     Level.DEBUG,
                     "diagnostic request failed from={0} reason={1}",
-                    id.peer,
+                    id.peer(),
                     e.getMessage());
         }
     }

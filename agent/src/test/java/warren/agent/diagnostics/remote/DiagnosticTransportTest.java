@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +27,9 @@ import warren.net.IpAddress;
 class DiagnosticTransportTest {
     private static final byte[] WHY = MemberQuestion.about(MemberQuestion.Ask.WHY, "", "b").json();
 
+    private static final byte[] ACCESS =
+            MemberQuestion.about(MemberQuestion.Ask.ACCESS, "", "b").json();
+
     /// The echo request as earlier releases send it.
     private static final byte[] RELEASED_ECHO =
             "{\"ask\":\"echo\",\"node\":\"\",\"target\":null,\"by\":null}".getBytes(UTF_8);
@@ -34,6 +39,7 @@ class DiagnosticTransportTest {
     private Loop.TimerHandler bind;
     private GossipSocket.Receiver receiver;
     private long nextNumber;
+    private long nowNanos;
 
     @BeforeEach
     void openTransport() throws IOException {
@@ -76,6 +82,34 @@ class DiagnosticTransportTest {
         assertEquals(List.of(side), answered);
     }
 
+    @Test
+    void aBurstIsAnsweredInOrderWithoutRepetitions() {
+        List<Long> sent = Stream.generate(() -> request(0, ACCESS)).limit(200).toList();
+        threads.forEach(Runnable::run);
+        assertEquals(68, answered.size());
+        assertEquals(sent.subList(4, 68), answered.subList(1, 65));
+    }
+
+    @Test
+    void aWaitingRequestIsDroppedOnceItsSenderHasGivenUp() {
+        List<Long> sent = Stream.generate(() -> request(0, WHY)).limit(6).toList();
+        nowNanos += TimeUnit.SECONDS.toNanos(10);
+        nextNumber = sent.getLast();
+        request(0, WHY);
+        threads.forEach(Runnable::run);
+        assertEquals(List.of(0L, 5L, 1L, 2L, 3L), answered);
+    }
+
+    @Test
+    void slowInspectionsDoNotDelayAQuestionAboutAPort() {
+        for (int i = 0; i < 40; i++) {
+            request(0, MemberQuestion.about(MemberQuestion.Ask.SIDE, "", null).json());
+        }
+        long access = request(0, ACCESS);
+        threads.getLast().run();
+        assertEquals(List.of(access), answered);
+    }
+
     private long request(int member, byte[] json) {
         receiver.onDatagram(
                 IpAddress.parse("fd00::" + member), DiagnosticDatagram.request(nextNumber, json));
@@ -84,6 +118,7 @@ class DiagnosticTransportTest {
 
     private Object callHost(String method, Object[] args) {
         return switch (method) {
+            case "nanoTime" -> nowNanos;
             case "random" -> new Random(1);
             case "start" -> threads.add((Runnable) args[1]);
             case "loop" -> {
