@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -358,5 +359,28 @@ class WhyAgentsTest {
 
         assertSays(
                 "only addresses in the overlay network", why(c, "web", b.host().address() + ":80"));
+    }
+
+    @Test
+    void aNodeThatSeemsSilentGetsTimeToReply() throws IOException {
+        b.host().dropAgentDatagrams(true);
+        b.host().dropPings();
+        agents.network().slowDown(Duration.ofMillis(2500));
+        WhyDetail why = why(a, "web", "db:80");
+        assertEquals("web reaches db:80", why.headline(), why::jsonText);
+    }
+
+    @Test
+    void anOutageAfterTheHandshakeIsNotTakenForASmallMtu() throws IOException {
+        agents.network().slowDown(Duration.ofMillis(100));
+        for (int millis = 100; millis < 1000; millis += 50) {
+            agents.network()
+                    .after(Duration.ofMillis(millis), () -> agents.network().filterTunnels(0));
+            WhyDetail why = why(a, "web", "db:80");
+            assertFalse(why.jsonText().contains("mtu-black-hole"), why::jsonText);
+            pass(1);
+            agents.network().filterTunnels(Integer.MAX_VALUE);
+            pass(30);
+        }
     }
 }

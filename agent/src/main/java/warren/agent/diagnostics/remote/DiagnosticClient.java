@@ -65,7 +65,7 @@ public record DiagnosticClient(
     }
 
     /// A slow member is not silent, because gossip counts even a late ACK as an answer.
-    private boolean isSilent(Member member) {
+    public boolean isSilent(Member member) {
         long stateNanos = host.nanoTime() - member.stateSinceNanos();
         boolean mayRefute =
                 stateNanos <= REFUTATION.toNanos()

@@ -42,6 +42,8 @@ public record PeerEvidence(
         PING_REPLY,
         /// The peer's agent answers through the tunnel.
         AGENT_REPLY,
+        /// The peer's report came through another member, so it covers no container.
+        REPORT_FORWARDED,
         /// The peer's agent answers a probe on WireGuard's port, outside the tunnel.
         PROBE_REPLY,
         /// A probe to WireGuard's port was not answered. Relayed paths cannot be probed.

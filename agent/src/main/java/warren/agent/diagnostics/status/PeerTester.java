@@ -120,6 +120,9 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
         } else if (tests.forwarded != null) {
             AsyncResult.await(core.host(), List.of(tests.forwarded), TEST_TIMEOUT);
             remote = tests.forwarded.value();
+            if (remote != null) {
+                facts.add(Fact.REPORT_FORWARDED);
+            }
         }
         boolean othersReach = remote != null;
         core.host()

@@ -80,7 +80,7 @@ record PathState(
             PeerEvidence peer,
             boolean relayed) {
         PathEnd remote = peer.remote();
-        boolean inspected = remote != null && peer.has(PeerEvidence.Fact.AGENT_REPLY);
+        boolean inspected = remote != null && !peer.has(PeerEvidence.Fact.REPORT_FORWARDED);
         List<Diagnosis> atEnds =
                 Stream.concat(own.findings().stream(), peer.remoteFindings().stream()).toList();
         List<Diagnosis> faults = new ArrayList<>(blocking(connection, atEnds.stream()).toList());

@@ -39,10 +39,10 @@ public record PathTester(
         HealthAssessor health,
         PortChecks ports) {
     /// On a fast path, TCP sends its SYN twice in this time.
-    private static final Duration FIRST_TIMEOUT = Duration.ofMillis(1200);
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(1200);
 
-    /// Allows for a destination whose round trip Warren does not measure, such as a device.
-    private static final Duration SECOND_TIMEOUT = Duration.ofMillis(3200);
+    /// Allows for an unknown round trip, as to a device or to a node that seems to be silent.
+    private static final Duration LONG_TIMEOUT = Duration.ofMillis(3200);
 
     /// Far longer than the timeouts of the tests, which normally end a wait.
     static final Duration LIMIT = Duration.ofSeconds(90);
@@ -60,15 +60,14 @@ public record PathTester(
         Member peer = connection.to().node();
         var tester = new ConnectionTester(host, client, connection, container(connection.from()));
         Facts first = firstAttempt(tester, thorough);
-        boolean open = first.isOpen(connection);
-        Facts facts = open ? followUp(tester, first) : first;
+        Facts facts = followUp(tester, first);
         Reply reply = facts.reply;
         if (reply.is(Reply.Kind.REFUSED) && !connection.hasPort()) {
             reply = reply.withoutPort(facts.port.listener() == null && facts.path.fault() == null);
         }
         TransferTester.Result transfers =
                 new TransferTester(map, tester, reply, facts.path)
-                        .test(admitsPing(connection, facts.port), open);
+                        .test(admitsPing(connection, facts.port), facts.isOpen(connection));
         return new PathVerdict(
                         connection,
                         reply,
@@ -88,25 +87,34 @@ public record PathTester(
         // Without a port, the access rule decides what to send.
         PortChecks.State rule =
                 connection.hasPort() ? PortChecks.State.NOTHING_KNOWN : ports.check(connection);
-        AsyncResult<Reply> reply = client.async(() -> attempt(tester, rule, FIRST_TIMEOUT));
-        boolean suspected =
-                thorough
-                        || (peer != null && map.get().tunnelHealth(peer.id()).isFailure())
-                        || !await(reply).is(Reply.Kind.ANSWERED);
+        boolean doubtful =
+                peer != null
+                        && (client.isSilent(peer) || map.get().tunnelHealth(peer.id()).isFailure());
+        AsyncResult<Reply> reply =
+                client.async(() -> attempt(tester, rule, doubtful ? LONG_TIMEOUT : SHORT_TIMEOUT));
+        boolean suspected = thorough || doubtful || !await(reply).is(Reply.Kind.ANSWERED);
         PortChecks.State port = suspected && connection.hasPort() ? ports.check(connection) : rule;
         boolean explained =
                 port.forbids(connection)
                         || (port.closed() != null && await(reply).is(Reply.Kind.REFUSED));
         PathState path = suspected && !explained ? inspect(connection) : PathState.WORKING;
-        if (port.unasked() != null && path.unasked() == null) {
-            port = ports.check(connection); // the destination's agent was only busy
+        if (!path.connected() && await(reply).isFromDestination()) {
+            path = inspect(connection); // the reply has disproved the silence
         }
-        return new Facts(await(reply), port, path, false);
+        return new Facts(await(reply), completed(port, connection, path), path, false);
     }
 
-    /// Gathers more facts about an open connection that has failed or could not be tried.
+    /// Gathers more facts about a permitted connection that has failed or could not be tried.
     private Facts followUp(ConnectionTester tester, Facts first) throws IOException {
         Connection connection = tester.connection();
+        if (!first.isOpen(connection)) {
+            // Tests with short timeouts cannot tell a silent tunnel from a slow tunnel.
+            boolean maybeSlow =
+                    !first.port.forbids(connection)
+                            && first.reply.is(Reply.Kind.TIMED_OUT)
+                            && first.reply.time().compareTo(SHORT_TIMEOUT.multipliedBy(2)) < 0;
+            return maybeSlow ? secondAttempt(tester, first) : first;
+        }
         if (first.reply.is(Reply.Kind.TIMED_OUT) || first.reply.is(Reply.Kind.REJECTED)) {
             return secondAttempt(tester, first);
         }
@@ -116,8 +124,8 @@ public record PathTester(
             return new Facts(first.reply, first.port, first.path, pings(tester));
         }
         if (first.path.fault() == null && gatewayCanStandIn(connection, first.port)) {
-            Reply own = tester.attempt(connection.ports().first(), SECOND_TIMEOUT);
-            if (own.is(Reply.Kind.ANSWERED) || own.is(Reply.Kind.REFUSED)) {
+            Reply own = tester.attempt(connection.ports().first(), LONG_TIMEOUT);
+            if (own.isFromDestination()) {
                 return new Facts(
                         first.reply,
                         PortChecks.State.seenFromOutside(connection, own),
@@ -132,13 +140,24 @@ public record PathTester(
     private Facts secondAttempt(ConnectionTester tester, Facts first) throws IOException {
         Connection connection = tester.connection();
         var ping = client.async(() -> connection.hasPort() && pings(tester));
-        Reply reply = attempt(tester, first.port, SECOND_TIMEOUT);
-        if (reply.is(Reply.Kind.ANSWERED) && first.path.fault() == null) {
+        Reply reply = attempt(tester, first.port, LONG_TIMEOUT);
+        boolean confirmed =
+                first.path.connected()
+                        ? reply.is(Reply.Kind.ANSWERED) && first.path.fault() == null
+                        : !reply.isFromDestination();
+        if (confirmed) {
             return new Facts(reply, first.port, first.path, false);
         }
         boolean pings = await(ping);
         // Both nodes have now counted any dropped packets.
-        return new Facts(reply, first.port, inspect(connection), pings);
+        PathState path = inspect(connection);
+        return new Facts(reply, completed(first.port, connection, path), path, pings);
+    }
+
+    /// Asks about the port again if the destination's agent has answered a later request.
+    private PortChecks.State completed(
+            PortChecks.State port, Connection connection, PathState path) {
+        return port.unasked() != null && path.unasked() == null ? ports.check(connection) : port;
     }
 
     /// Whether this node's own attempt improves the prediction for its device. The destination must
@@ -182,7 +201,7 @@ public record PathTester(
     }
 
     private static boolean pings(ConnectionTester tester) {
-        return tester.attempt(0, FIRST_TIMEOUT).is(Reply.Kind.ANSWERED);
+        return tester.attempt(0, SHORT_TIMEOUT).is(Reply.Kind.ANSWERED);
     }
 
     private PathState inspect(Connection connection) throws IOException {

@@ -151,7 +151,7 @@ record PathVerdict(
     }
 
     private Stream<Diagnosis> faults() {
-        boolean replied = pings || reply.is(Reply.Kind.ANSWERED) || reply.is(Reply.Kind.REFUSED);
+        boolean replied = pings || reply.isFromDestination();
         return path.faults().stream()
                 .filter(it -> !replied || INFERRED.stream().noneMatch(code -> code.matches(it)));
     }

@@ -40,4 +40,9 @@ record Reply(Kind kind, String text, Duration time) {
     boolean is(Kind other) {
         return kind == other;
     }
+
+    /// Whether packets have passed in both directions.
+    boolean isFromDestination() {
+        return is(Kind.ANSWERED) || is(Kind.REFUSED);
+    }
 }

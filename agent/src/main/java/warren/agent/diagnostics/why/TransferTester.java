@@ -18,6 +18,9 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathSta
     /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
 
+    /// The size of a packet that fits any path.
+    private static final int SMALL = 128;
+
     /// See [PathVerdict] for the components.
     record Result(@Nullable Integer size, @Nullable Diagnosis stall) {}
 
@@ -58,19 +61,26 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathSta
     }
 
     /// Tests large packets between the nodes, because the destination has answered no large ping.
+    /// A short outage loses large packets too, so small packets must pass between two failures.
     private @Nullable Diagnosis blackHole(Member peer, int size) {
+        boolean lost =
+                path.connected()
+                        && !passes(peer, size)
+                        && passes(peer, SMALL)
+                        && !passes(peer, size);
+        return lost
+                ? PathProblems.blackHole(peer.record().name(), size, path.unasked() == null)
+                : null;
+    }
+
+    private boolean passes(Member peer, int size) {
         DiagnosticClient client = tester.client();
-        boolean agent = path.unasked() == null;
-        boolean passes =
-                !path.connected()
-                        || (agent
-                                && client.echoes(
-                                        peer, size - HEADERS, DiagnosticClient.REQUEST_TIMEOUT))
-                        || tester.host()
-                                .answersLargePings(
-                                        peer.address(),
-                                        size,
-                                        client.timeout(peer, DiagnosticClient.PING_TIMEOUT));
-        return passes ? null : PathProblems.blackHole(peer.record().name(), size, agent);
+        return (path.unasked() == null
+                        && client.echoes(peer, size - HEADERS, DiagnosticClient.REQUEST_TIMEOUT))
+                || tester.host()
+                        .answersLargePings(
+                                peer.address(),
+                                size,
+                                client.timeout(peer, DiagnosticClient.PING_TIMEOUT));
     }
 }
