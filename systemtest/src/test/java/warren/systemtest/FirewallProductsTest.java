@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 import warren.control.Finding;
 import warren.lab.Capture;
 import warren.lab.Docker;
@@ -79,6 +80,36 @@ final class FirewallProductsTest {
         a.machine().prependToPath("/run/fw/bin");
     }
 
+    /// Follows the advice of `why` about a port of the host, which must open both IP versions.
+    private void openServedPort(String program) {
+        a.configure("serve = 9100");
+        a.stopAgent("TERM");
+        a.startAgent();
+        a.machine()
+                .start(
+                        a.machine().file("/run/server.log"),
+                        "python3",
+                        "-c",
+                        "import socket, time; s = socket.create_server(('', 9100), family=socket.AF_INET6, dualstack_ipv6=True); time.sleep(600)");
+        String[] why = {"why", "cb", "a.warren.internal:9100"};
+        b.await("why sees the server", _ -> b.warren(why).out().contains("a server listens"));
+        JsonNode blocked = b.json(why);
+        List<String> commands = blocked.at("/diagnoses/0/remedies").findValuesAsString("command");
+        a.machine()
+                .sh(
+                        commands.stream()
+                                .filter(it -> it.startsWith(program))
+                                .findFirst()
+                                .orElseThrow(() -> new AssertionError(blocked)));
+        String report = b.warren(why).orFail().out();
+        assertTrue(report.startsWith("cb reaches a:9100") && !report.contains("IPv6"), report);
+
+        drop("input", "meta nfproto ipv6 tcp dport 9100");
+        report = b.warren(why).orFail().out();
+        assertTrue(report.contains("an IPv6 address, which fails"), report);
+        a.machine().sh("nft delete table inet own");
+    }
+
     private void startCluster() {
         a.init();
         b.join(a);
@@ -133,6 +164,7 @@ final class FirewallProductsTest {
         assertWorks();
         b.warren("why", CA).orFail();
         openVxlan("ufw");
+        openServedPort("ufw");
         a.machine().sh("ufw delete allow Warren; ufw deny 51000:52000/udp");
         // Otherwise conntrack keeps admitting the flow that the profile allowed.
         a.machine()
@@ -215,6 +247,7 @@ final class FirewallProductsTest {
         startCluster();
         a.awaitHealthy();
         b.warren("why", "a").orFail();
+        openServedPort("firewall-cmd");
         applyRemedy("firewall-drops-forwarding", "firewall-cmd");
         openVxlan("firewall-cmd");
     }

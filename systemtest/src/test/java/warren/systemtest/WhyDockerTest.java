@@ -219,6 +219,26 @@ final class WhyDockerTest {
     }
 
     @Test
+    void anIpv6OnlyServerIsReachedByItsFullName() {
+        cluster.onB
+                .docker(
+                        "run",
+                        "--detach",
+                        "--stop-signal=KILL",
+                        "--name=modern",
+                        "--network=back",
+                        "--sysctl=net.ipv6.bindv6only=1",
+                        "busybox",
+                        "httpd",
+                        "-f",
+                        "-p",
+                        "[::]:80")
+                .orFail();
+        awaitOutput("db reaches modern.warren.internal:80", "db", "modern.warren.internal:80");
+        awaitOutput("db does not reach modern:80", "db", "modern:80");
+    }
+
+    @Test
     void aNameOnAnOrdinaryDockerNetworkIsNotTried() {
         cluster.onB.docker("network", "create", "ordinary").orFail();
         run(cluster.onB, "cache", "ordinary", SERVER);

@@ -363,8 +363,9 @@ class WhyAgentsTest {
 
     @Test
     void aNodeThatSeemsSilentGetsTimeToReply() throws IOException {
-        b.host().dropAgentDatagrams(true);
-        b.host().dropPings();
+        agents.network().connect((one, other) -> one != b.host() && other != b.host());
+        pass(30);
+        agents.network().connect((_, _) -> true);
         agents.network().slowDown(Duration.ofMillis(2500));
         WhyDetail why = why(a, "web", "db:80");
         assertEquals("web reaches db:80", why.headline(), why::jsonText);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
 import warren.control.api.Diagnosis;
@@ -10,6 +11,7 @@ import warren.net.IpAddress;
 ///
 /// @param from has its address on the destination's network, if the two ends share that network
 /// @param address where packets to the destination are sent
+/// @param ipv6 the destination's IPv6 address on the same network; null unless `address` is IPv4
 /// @param ports one TCP or UDP port, or [Ports#ALL] if the user has named no port
 /// @param network the name of the destination's network; null for a node address in the tunnel
 /// @param isolation null if the two ends share a network
@@ -17,12 +19,19 @@ record Connection(
         Target from,
         Target to,
         IpAddress address,
+        @Nullable IpAddress ipv6,
         Ports ports,
         @Nullable String network,
         @Nullable Diagnosis isolation) {
-    /// The same connection, to another address of the destination on the same network.
-    Connection at(IpAddress other) {
-        return new Connection(from, to.at(other), other, ports, network, isolation);
+    /// The same connection, to the destination's IPv6 address.
+    Connection overIpv6() {
+        return ipv6 == null
+                ? this
+                : new Connection(from, to.at(ipv6), ipv6, null, ports, network, isolation);
+    }
+
+    List<IpAddress> addresses() {
+        return ipv6 == null ? List.of(address) : List.of(address, ipv6);
     }
 
     boolean hasPort() {

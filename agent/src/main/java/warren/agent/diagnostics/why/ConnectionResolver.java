@@ -18,6 +18,7 @@ import warren.agent.problem.NameList;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeAddress;
 import warren.control.ContainerStatus;
 import warren.control.MalformedJsonException;
 import warren.control.MemberQuestion;
@@ -78,7 +79,22 @@ public record ConnectionResolver(
                 ? Destinations.outside(
                         "%s is the address of %2$s on its own network, whereas the name %2$s leads through Warren"
                                 .formatted(wanted, found.getFirst().name()))
-                : new Destinations(connections(source, found, service), null, List.of());
+                : withNodeName(connections(source, found, service), service);
+    }
+
+    /// The full name of a node is in DNS too, for the containers on the default network.
+    private Destinations withNodeName(List<Connection> connections, Service service) {
+        String name = NamedAddress.ofTitle(NameText.spellings(service.name()).getLast());
+        List<IpAddress> nodes = names.viewOf(List.of()).nodes(name);
+        boolean inDns =
+                service.isFullName()
+                        && DnsQuery.isName(name)
+                        && connections.stream()
+                                .allMatch(
+                                        it ->
+                                                it.isolation() == null
+                                                        && nodes.contains(it.address()));
+        return new Destinations(connections, inDns ? name + "." + Names.DOMAIN : null, List.of());
     }
 
     /// Resolves a name as the source would: first in its `/etc/hosts`, and then in DNS. Null if
@@ -153,7 +169,7 @@ public record ConnectionResolver(
         Target to = toAgent ? targets.node(target.node()) : withOverlayAddress(target);
         IpAddress address = Objects.requireNonNullElse(to.address(), targets.tunnelAddress(to));
         if (now.ipv4(address) == null) {
-            return new Connection(from, to, address, ports, null, null);
+            return new Connection(from, to, address, null, ports, null, null);
         }
         ContainerNetwork network = targets.network(address);
         IpAddress shared =
@@ -166,6 +182,7 @@ public record ConnectionResolver(
                 shared == null ? from : from.at(shared),
                 to,
                 address,
+                address.isV4() ? NodeAddress.container(now.cluster().id(), address) : null,
                 ports,
                 names.title(network),
                 connected ? null : isolation(from, own, to, address));

@@ -110,7 +110,9 @@ record Listeners(
                 .because(
                         "the server is bound to "
                                 + NameList.of(bound.stream().map(String::valueOf).toList(), SHOWN))
-                .fix("configure the server to listen on " + (address.isV4() ? "0.0.0.0" : "::"));
+                .fix(
+                        "configure the server to listen on "
+                                + (address.isV4() ? "0.0.0.0" : "both :: and 0.0.0.0"));
     }
 
     private Diagnosis unbound() {

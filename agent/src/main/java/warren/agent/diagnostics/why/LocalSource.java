@@ -15,8 +15,6 @@ import warren.agent.dns.DnsQuery;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.names.Names;
 import warren.agent.problem.Refusal;
-import warren.cluster.node.ClusterId;
-import warren.cluster.node.NodeAddress;
 import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
@@ -63,17 +61,22 @@ final class LocalSource {
         Diagnosis dns = client == null || name == null ? null : checkDns(source, client, name);
         List<WhyReport> results =
                 tryAll(connections, connections.size() == 1 ? _ -> true : toPausedReplica());
+
+        if (dns == null
+                && client != null
+                && name != null
+                && results.stream().allMatch(it -> it.isGood() || it.isClosedPort())
+                && names.queryFailure(client, name, DnsQuery.AAAA) == null) {
+            take(source, connections.size(), forMember);
+            List<WhyReport> overIpv6 =
+                    tryAll(connections.stream().map(Connection::overIpv6).toList(), _ -> false);
+            results = WhyReport.ofBothVersions(results, overIpv6);
+        }
         parts.addAll(results);
         if (dns != null) {
             // What breaks the connection, such as a lost route, may well break DNS too.
             boolean connects = results.stream().anyMatch(WhyReport::isGood);
             parts.add(connects ? WhyReport.failure(dns) : WhyReport.remarks(List.of(dns)));
-        } else if (client != null
-                && name != null
-                && results.stream().allMatch(WhyReport::isGood)
-                && names.queryFailure(client, name, DnsQuery.AAAA) == null) {
-            take(source, connections.size(), forMember);
-            parts.addAll(tryIpv6(connections));
         }
         return WhyReport.sum(parts);
     }
@@ -93,22 +96,6 @@ final class LocalSource {
                         .map(it -> it.container().address())
                         .collect(Collectors.toSet());
         return it -> paused.contains(it.address().toString());
-    }
-
-    /// Most clients fall back to IPv4, so a failure over IPv6 does not change the verdict.
-    private List<WhyReport> tryIpv6(List<Connection> connections) throws IOException {
-        ClusterId cluster = tester.map().get().cluster().id();
-        var overIpv6 =
-                connections.stream()
-                        .map(it -> it.at(NodeAddress.container(cluster, it.address())))
-                        .toList();
-        List<Diagnosis> causes = WhyReport.sum(tryAll(overIpv6, _ -> false)).causes();
-        return causes.isEmpty()
-                ? List.of()
-                : List.of(
-                        WhyReport.note(
-                                "the name also has an IPv6 address, which fails, so the client must fall back to IPv4"),
-                        WhyReport.remarks(causes));
     }
 
     private synchronized void take(Target source, int connections, boolean forMember)

@@ -3,6 +3,7 @@ package warren.agent.diagnostics.why;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.AccessRule;
@@ -181,24 +182,29 @@ public final class PathProblems {
                         "check whether the server hangs, so that its queue of connections is full");
     }
 
-    /// The rules match only the node's overlay address, so that its public addresses stay closed.
+    /// The rules match only the node's overlay addresses, so that its public addresses stay closed.
     private static Diagnosis withHostFirewallFixes(Diagnosis blocked, Connection connection) {
         String node = connection.to().nodeName();
-        IpAddress address = connection.address();
         int port = connection.ports().first();
         String protocol = connection.isUdp() ? "udp" : "tcp";
-        String ufw = "allow to %s port %d proto %s".formatted(address, port, protocol);
-        String firewalld =
-                "--add-rich-rule='rule family=%s destination address=%s port port=%d protocol=%s accept'"
-                        .formatted(address.isV4() ? "ipv4" : "ipv6", address, port, protocol);
+        var ufw = new StringJoiner(" && ");
+        var firewalld = new StringJoiner(" ");
+        for (IpAddress address : connection.addresses()) {
+            ufw.add(
+                    FirewallText.ufw(
+                            "allow to %s port %d proto %s".formatted(address, port, protocol)));
+            firewalld.add(
+                    "--add-rich-rule='rule family=%s destination address=%s port port=%d protocol=%s accept'"
+                            .formatted(address.isV4() ? "ipv4" : "ipv6", address, port, protocol));
+        }
         return blocked.because(
                         "the setting `serve` does not open a port in the host's own firewall")
                 .fix(
                         "allow the port in the firewall of " + node + ", for example in ufw",
-                        FirewallText.ufw(ufw))
+                        ufw.toString())
                 .fix(
                         "if " + node + " uses firewalld, run this there",
-                        FirewallText.firewalld(firewalld));
+                        FirewallText.firewalld(firewalld.toString()));
     }
 
     static Diagnosis blackHole(String peer, int size, boolean agentRuns) {
@@ -215,6 +221,14 @@ public final class PathProblems {
                 : lost.fix(
                         "start the agent on " + peer + ", so that Warren can adapt the MTU",
                         "systemctl start warren");
+    }
+
+    static Diagnosis tooNarrowForIpv6(String peer) {
+        return ProblemCode.MTU_BLACK_HOLE
+                .of("the MTU of the path to " + peer + " is too small for IPv6")
+                .because("IPv6 needs packets of 1280 bytes, and these are lost")
+                .fix("let packets of 1360 bytes, or fragments, pass between the nodes")
+                .fix("connect over IPv4, for example with the short name");
     }
 
     static Diagnosis missing(Target end) {

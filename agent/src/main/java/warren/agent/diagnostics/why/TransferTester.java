@@ -68,9 +68,13 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathSta
                         && !passes(peer, size)
                         && passes(peer, SMALL)
                         && !passes(peer, size);
-        return lost
-                ? PathProblems.blackHole(peer.record().name(), size, path.unasked() == null)
-                : null;
+        if (!lost) {
+            return null;
+        }
+        String name = peer.record().name();
+        return size > map.get().mtu(peer.id())
+                ? PathProblems.tooNarrowForIpv6(name)
+                : PathProblems.blackHole(name, size, path.unasked() == null);
     }
 
     private boolean passes(Member peer, int size) {

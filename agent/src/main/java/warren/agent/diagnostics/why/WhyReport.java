@@ -4,6 +4,7 @@ package warren.agent.diagnostics.why;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
@@ -74,6 +75,39 @@ record WhyReport(
                 all(parts, WhyReport::others),
                 all(parts, WhyReport::unrelated),
                 all(parts, WhyReport::steps));
+    }
+
+    /// Combines the results for a name that has addresses of both IP versions. Clients try both, so
+    /// a replica is reached if one version works and the other fails to connect.
+    ///
+    /// @param ipv6 in the same order as `ipv4`
+    static List<WhyReport> ofBothVersions(List<WhyReport> ipv4, List<WhyReport> ipv6) {
+        return IntStream.range(0, ipv4.size()).mapToObj(i -> ipv4.get(i).or(ipv6.get(i))).toList();
+    }
+
+    private WhyReport or(WhyReport ipv6) {
+        if (isGood() == ipv6.isGood()) {
+            return this;
+        }
+        if (ipv6.count(Attempt.Outcome.STALLS) > 0) {
+            return sum(
+                    List.of(
+                            ipv6,
+                            note(
+                                    "IPv4 works, but a client that connects over IPv6 does not fall back")));
+        }
+        if (ipv6.isGood()) {
+            return sum(List.of(ipv6, note("only the name's IPv6 address works"), remarks(causes)));
+        }
+        String consequence =
+                ipv6.isClosedPort()
+                        ? "the client must fall back to IPv4"
+                        : "the client may hang before it falls back to IPv4";
+        return sum(
+                List.of(
+                        this,
+                        note("the name also has an IPv6 address, which fails, so " + consequence),
+                        remarks(ipv6.causes)));
     }
 
     private static <T> List<T> all(List<WhyReport> parts, Function<WhyReport, List<T>> list) {
@@ -155,6 +189,11 @@ record WhyReport(
         return causes.isEmpty()
                 && !attempts.isEmpty()
                 && count(Attempt.Outcome.CONNECTED) == attempts.size();
+    }
+
+    /// Whether the destination is reached, but has no server at that address and port.
+    boolean isClosedPort() {
+        return count(Attempt.Outcome.NOTHING_LISTENS) + count(Attempt.Outcome.LOCALHOST_ONLY) > 0;
     }
 
     private long count(Attempt.Outcome outcome) {

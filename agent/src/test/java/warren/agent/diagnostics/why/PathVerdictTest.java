@@ -221,6 +221,7 @@ class PathVerdictTest {
                 new Target("a", "a", null, null, true),
                 new Target("web", "b", null, address, false),
                 address,
+                null,
                 Ports.parse(":80/tcp"),
                 "warren",
                 isolation);

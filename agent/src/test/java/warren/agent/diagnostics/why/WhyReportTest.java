@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.control.api.Attempt;
 
 class WhyReportTest {
     @Test
@@ -30,5 +33,28 @@ class WhyReportTest {
                         null,
                         null);
         return WhyReport.sum(List.of(WhyReport.note(note), verdict.report("a", null)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CONNECTED, NOTHING_LISTENS, CONNECTED",
+        "NOTHING_LISTENS, CONNECTED, CONNECTED",
+        "CONNECTED, STALLS, STALLS",
+        "LOCALHOST_ONLY, NOTHING_LISTENS, LOCALHOST_ONLY"
+    })
+    void aClientKeepsTheIpVersionThatConnects(
+            Attempt.Outcome ipv4, Attempt.Outcome ipv6, Attempt.Outcome expected) {
+        assertEquals(
+                result(expected).attempts(),
+                WhyReport.ofBothVersions(List.of(result(ipv4)), List.of(result(ipv6)))
+                        .getFirst()
+                        .attempts());
+    }
+
+    private static WhyReport result(Attempt.Outcome outcome) {
+        var attempt =
+                new Attempt("web", "a", "db", "b", "", null, outcome, false, null, null, null);
+        return new WhyReport(
+                List.of(attempt), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
     }
 }

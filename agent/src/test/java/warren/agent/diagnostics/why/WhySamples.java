@@ -19,7 +19,7 @@ public final class WhySamples {
         var db = new Target("db", "host-b", null, address, false);
         var node = new Target("host-a", "host-a", null, null, true);
         Ports port = Ports.parse(":5432/tcp");
-        var connection = new Connection(web, db, address, port, "back", null);
+        var connection = new Connection(web, db, address, null, port, "back", null);
         var silent =
                 new PathEndFacts.ContainerState(
                         "db", "10.100.0.3", "/run/netns/db", true, false, null, Readiness.READY);
@@ -36,10 +36,18 @@ public final class WhySamples {
                 PathProblems.portBlocked(connection, "0.0.0.0", Reply.Kind.TIMED_OUT),
                 PathProblems.portBlocked(connection, "::", Reply.Kind.REFUSED),
                 PathProblems.portBlocked(
-                        new Connection(web, node.at(address), address, port, "warren", null),
+                        new Connection(
+                                web,
+                                node.at(address),
+                                address,
+                                IpAddress.parse("fd00::a64:3"),
+                                port,
+                                "warren",
+                                null),
                         "0.0.0.0",
                         Reply.Kind.TIMED_OUT),
                 PathProblems.blackHole("host-b", 1420, true),
+                PathProblems.tooNarrowForIpv6("host-b"),
                 PathProblems.missing(db),
                 PathProblems.vxlanBlocked(connection),
                 PathProblems.ruleUnknown(db),
