@@ -44,6 +44,7 @@ import warren.cluster.store.PendingPeer;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
+import warren.net.limit.TokenBucket;
 
 /// The thread `gossip`. It owns the gossip core, its socket, this node's record and the records
 /// file. Public methods may be called from any thread.
@@ -51,6 +52,11 @@ public final class GossipLoop implements KeyPublisher {
     private static final Logger LOG = System.getLogger(GossipLoop.class.getName());
 
     private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// Limits the records signed in answer to newer ones. The burst suffices to detect a clone.
+    private static final int ANSWER_BURST = 5;
+
+    private static final long ANSWER_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     // Set at construction.
     private final Host host;
@@ -70,6 +76,8 @@ public final class GossipLoop implements KeyPublisher {
     private final NetworkReplica networks;
     private final CloneDetector clones = new CloneDetector();
     private final MemberLog memberLog = new MemberLog();
+    private final TokenBucket answers = new TokenBucket(ANSWER_BURST, ANSWER_INTERVAL_NANOS);
+    private long outrunBy; // the sequence number that this node's record has yet to exceed, or 0
     private boolean viewOutdated;
     private boolean hasListened;
     private long statusNanos;
@@ -394,6 +402,7 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     private long onTimer(long nowNanos) throws IOException {
+        answerNewerRecord();
         names.publishIfAllowed();
         long next = gossip.onTimer(nowNanos);
         if (!bind()) {
@@ -462,6 +471,22 @@ public final class GossipLoop implements KeyPublisher {
         if (records.renew(change, known)) {
             gossip.publish(records.own(), host.nanoTime());
             publishView();
+        }
+    }
+
+    /// Supersedes the newest record that others hold of this node. If the rate limit or a full disk
+    /// prevents that, the timer tries again.
+    private void answerNewerRecord() {
+        long sequence = outrunBy;
+        if (sequence < records.own().sequence() || !answers.take(host.nanoTime())) {
+            return;
+        }
+        outrunBy = 0; // first, so that a number without a successor cannot fail every timer run
+        try {
+            publishNow(content -> content, sequence);
+        } catch (IOException e) {
+            outrunBy = sequence;
+            LOG.log(Level.DEBUG, "record not renewed reason={0}", e.getMessage());
         }
     }
 
@@ -545,7 +570,8 @@ public final class GossipLoop implements KeyPublisher {
                             records.own(), sequence, instance, host.nanoTime())) {
                         listener.foreignRecord(instance);
                     }
-                    loop.offer(() -> publishNow(content -> content, sequence));
+                    outrunBy = Math.max(outrunBy, sequence);
+                    loop.offer(GossipLoop.this::answerNewerRecord);
                 }
                 case GossipEvent.RecoveryDue(NodeRecord target) -> listener.recoveryDue(target);
             }

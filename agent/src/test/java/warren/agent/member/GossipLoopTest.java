@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +23,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.host.Host;
 import warren.agent.host.LinuxHost;
+import warren.agent.host.MemoryNetwork;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.NodeSettings;
 import warren.agent.store.SavedNode;
@@ -67,6 +71,10 @@ class GossipLoopTest {
     }
 
     private GossipLoop loop() throws IOException {
+        return loop(new LinuxHost(new FakeTunnel()));
+    }
+
+    private GossipLoop loop(Host host) throws IOException {
         ClusterSecret secret = ClusterSecret.random(random);
         SavedNode node =
                 new SavedNode(
@@ -79,7 +87,7 @@ class GossipLoopTest {
                         others);
         NodeFiles files = new NodeFiles(StateDirectory.open(directory));
         TestNodes.save(files, node);
-        return new GossipLoop(new LinuxHost(new FakeTunnel()), node, files, 51821, listener);
+        return new GossipLoop(host, node, files, 51821, listener);
     }
 
     @AfterEach
@@ -247,5 +255,24 @@ class GossipLoopTest {
 
         @Override
         public void installed(NodeId joiner, IpAddress source) {}
+    }
+
+    @Test
+    void aFloodOfNewerRecordsCausesFewSavesAndTheLastIsStillAnswered() throws IOException {
+        MemoryNetwork network = new MemoryNetwork(1);
+        gossip.stop();
+        gossip = loop(network.add());
+        gossip.start();
+        Set<Long> signed = new HashSet<>();
+        for (long sequence = 10; sequence <= 1000; sequence += 10) {
+            admit(ours(sequence));
+            network.pass(Duration.ofMillis(1));
+            signed.add(gossip.view().own().sequence());
+        }
+        assertEquals(Set.of(11L, 21L, 31L, 41L, 51L), signed);
+        network.pass(Duration.ofSeconds(2));
+        assertEquals(1001, gossip.view().own().sequence());
+        network.pass(Duration.ofSeconds(10));
+        assertEquals(1001, new NodeFiles(StateDirectory.open(directory)).load().own().sequence());
     }
 }
