@@ -3,8 +3,10 @@ package warren.agent.diagnostics.status;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import warren.agent.member.MembersView;
 import warren.agent.problem.ProblemCode;
@@ -76,10 +78,12 @@ public final class DuplicateNodes {
         return findings;
     }
 
-    /// Whether a finding reports a clone of this node or of the peer.
-    static boolean isCloneAtEitherEnd(Diagnosis finding, NodeId peer) {
-        return finding.evidence().contains(OWN_RECORDS)
-                || finding.evidence().contains(recordsOf(peer));
+    /// The finding about a clone of this node, or else of the peer.
+    static Optional<Diagnosis> cloneAtEitherEnd(
+            Map<NodeId, Duration> clones, MembersView view, NodeId peer) {
+        Map<NodeId, Duration> ends = new HashMap<>(clones);
+        ends.keySet().retainAll(List.of(view.own().id(), peer));
+        return sameIdentity(ends, view).stream().findFirst();
     }
 
     private static String recordsOf(NodeId id) {

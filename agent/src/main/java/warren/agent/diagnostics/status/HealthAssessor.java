@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,6 +25,7 @@ import warren.agent.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
+import warren.control.api.Diagnosis;
 
 /// Runs the local checks, and tests the peers that do not answer. A healthy node sends nothing for
 /// this. Thread-safe.
@@ -109,7 +111,16 @@ public final class HealthAssessor {
     private HealthReport report(Connections connections, List<PeerEvidence> tested) {
         List<EntryFailure> failures = hostChecks.entryFailures().get();
         return HealthReport.of(
-                hostChecks.results(), connections, tested, relayed(connections), failures);
+                hostChecks.results(),
+                connections,
+                tested,
+                relayed(connections),
+                failures,
+                this::cloneAtEitherEnd);
+    }
+
+    private Optional<Diagnosis> cloneAtEitherEnd(NodeId peer) {
+        return DuplicateNodes.cloneAtEitherEnd(gossip.status().clones(), gossip.view(), peer);
     }
 
     /// Selects the peers to test, and discards the results of all other peers.
@@ -159,7 +170,8 @@ public final class HealthAssessor {
                 new Connections(connections.count(), List.of()),
                 Stream.ofNullable(peer).toList(),
                 relayed(connections),
-                hostChecks.entryFailures().get());
+                hostChecks.entryFailures().get(),
+                this::cloneAtEitherEnd);
     }
 
     private List<String> relayed(Connections connections) {

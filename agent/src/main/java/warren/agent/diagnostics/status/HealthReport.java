@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
@@ -29,17 +31,20 @@ public record HealthReport(
         Map<NodeId, Diagnosis> causes,
         List<Diagnosis> tolerated) {
     /// @param relayed the names of the peers that answer through a relay
+    /// @param clones finds a clone at either end of the path to a peer. The checks report it too
     static HealthReport of(
             List<CheckResult> checks,
             Connections connections,
             List<PeerEvidence> tested,
             List<String> relayed,
-            List<EntryFailure> entryFailures) {
+            List<EntryFailure> entryFailures,
+            Function<NodeId, Optional<Diagnosis>> clones) {
         List<Diagnosis> own = CheckResult.findingsOf(checks);
         PeerCount count = connections.count();
         Map<NodeId, Diagnosis> causes = new LinkedHashMap<>();
         for (PeerEvidence peer : tested) {
-            new PeerCause(peer, own, entryFailures, count.connected() > 0)
+            Diagnosis cloned = clones.apply(peer.id()).orElse(null);
+            new PeerCause(peer, own, entryFailures, count.connected() > 0, cloned)
                     .find()
                     .ifPresent(cause -> causes.put(peer.id(), cause));
         }
@@ -50,7 +55,11 @@ public record HealthReport(
         List<Diagnosis> tolerated =
                 Collections.disjoint(drops, causes.values()) ? drops : List.of();
         List<Diagnosis> remote =
-                causes.values().stream().filter(cause -> !own.contains(cause)).distinct().toList();
+                causes.values().stream()
+                        .filter(cause -> !own.contains(cause))
+                        .filter(cause -> !ProblemCode.CLONED_NODE.matches(cause))
+                        .distinct()
+                        .toList();
         return new HealthReport(
                 excluded
                         ? new PeerCount(count.total(), 0, 0)

@@ -43,11 +43,13 @@ import warren.tunnel.relay.RelayOptions;
 ///
 /// @param local this node's own problems
 /// @param othersConnected whether any other peer answers
+/// @param cloned the finding about a clone of this node or of the peer; null if neither has one
 record PeerCause(
         PeerEvidence peer,
         List<Diagnosis> local,
         List<EntryFailure> entryFailures,
-        boolean othersConnected) {
+        boolean othersConnected,
+        @Nullable Diagnosis cloned) {
     /// A running peer sends gossip or a handshake at least this often.
     private static final long RECENT_SECONDS = 6;
 
@@ -140,7 +142,7 @@ record PeerCause(
                                         || peer.looksFirewalled()
                                         || has(Fact.LOSSY)
                                         || has(Fact.SMALL_ONLY)),
-                        first(local, it -> DuplicateNodes.isCloneAtEitherEnd(it, peer.id()))));
+                        cloned));
     }
 
     private List<CauseRow> runningPeer() {

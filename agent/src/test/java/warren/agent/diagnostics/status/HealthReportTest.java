@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -102,7 +103,8 @@ class HealthReportTest {
                         findings(local).stream()
                                 .filter(ProblemCode.WEBSOCKET_UNREACHABLE::matches)
                                 .map(it -> new EntryFailure(new NodeId(0, 9), false, it))
-                                .toList())
+                                .toList(),
+                        _ -> Optional.empty())
                 .findings();
     }
 
@@ -201,10 +203,18 @@ class HealthReportTest {
                         ProblemCode.FIREWALL_FORCES_RELAY
                                 .of("traffic with c needs a relay", "remedy")
                                 .because("cause")),
-                HealthReport.of(checks, all, List.of(), List.of("c"), List.of()).findings());
+                HealthReport.of(
+                                checks,
+                                all,
+                                List.of(),
+                                List.of("c"),
+                                List.of(),
+                                _ -> Optional.empty())
+                        .findings());
         assertEquals(
                 List.of(),
-                HealthReport.of(checks, all, List.of(), List.of(), List.of()).findings());
+                HealthReport.of(checks, all, List.of(), List.of(), List.of(), _ -> Optional.empty())
+                        .findings());
     }
 
     @Test

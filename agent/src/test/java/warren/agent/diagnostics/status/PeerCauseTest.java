@@ -41,9 +41,12 @@ final class PeerCauseTest {
                 "PING_REPLY PROBE_REPLY"
             })
     void blamesACloneInsteadOfAFirewall(String facts) {
-        for (Diagnosis clone : StatusSamples.clones(1)) {
-            assertEquals(clone, StatusSamples.cause(facts, List.of(clone)));
-        }
+        List<Diagnosis> clones = StatusSamples.clones(1);
+        assertEquals(clones.getFirst(), StatusSamples.cause(facts + " own-clone", List.of()));
+        assertEquals(clones.getLast(), StatusSamples.cause(facts + " peer-clone", List.of()));
+        assertEquals(
+                StatusSamples.cause(facts, List.of()),
+                StatusSamples.cause(facts + " other-clone", List.of()));
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,7 @@ import warren.agent.store.TestNodes;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
@@ -118,7 +120,21 @@ public final class StatusSamples {
                         List.of("host-c"),
                         words.contains("replaced") ? OWN : null,
                         words.contains("others") ? remote : null);
-        return new PeerCause(evidence, local, List.of(), !words.contains("alone"))
+        NodeRecord third = TestNodes.node("host-c", 77).own();
+        Member other =
+                new Member(
+                        third, NodeAddress.of(TestNodes.CLUSTER, third.id()), MemberState.ALIVE, 0);
+        Map<NodeId, Duration> clones = new HashMap<>();
+        Map.of("own-clone", OWN, "peer-clone", PEER, "other-clone", third)
+                .forEach(
+                        (word, node) -> {
+                            if (words.contains(word)) {
+                                clones.put(node.id(), Duration.ofSeconds(1));
+                            }
+                        });
+        var view = new MembersView(OWN, List.of(peer, other));
+        Diagnosis cloned = DuplicateNodes.cloneAtEitherEnd(clones, view, PEER.id()).orElse(null);
+        return new PeerCause(evidence, local, List.of(), !words.contains("alone"), cloned)
                 .find()
                 .orElseThrow();
     }
