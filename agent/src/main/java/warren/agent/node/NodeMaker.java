@@ -64,9 +64,6 @@ final class NodeMaker {
     private RangeCheck ranges;
     private @Nullable Attempt attempt;
 
-    /// Why this host has refused the cluster's range. The join exchange passes on only the summary.
-    private @Nullable RefusalDetail rangeRefusal;
-
     /// @param last what [#unansweredAttempt()] of the previous maker returned
     NodeMaker(Host host, AgentConfig config, Kernel kernel, NodeFiles files, @Nullable Attempt last)
             throws IOException {
@@ -130,9 +127,12 @@ final class NodeMaker {
             if (e.reason() != null) { // a member refused, so none has admitted it
                 attempt = null;
             }
-            throw Refusal.ofJoin(rangeRefusal == null ? failure(e, invited) : rangeRefusal);
-        } catch (RefusedException e) {
-            throw rangeRefusal == null ? e : Refusal.ofJoin(rangeRefusal);
+            throw Refusal.ofJoin(failure(e, invited));
+        } catch (RangeRefused e) {
+            if (!invited) { // an invitation is refused before it becomes the current attempt
+                attempt = null;
+            }
+            throw Refusal.ofJoin(e.detail);
         }
     }
 
@@ -161,7 +161,13 @@ final class NodeMaker {
         // Reject a bad name or endpoint before it costs a use. Any secret tag will do for that.
         content(settings(request, invitation.seeds(), null), keys, invitation.cluster(), 1);
         JoinSeeds seeds = seeds(request, invitation.seeds(), invitation.entryPoint());
-        Redeemer.Redeemed redeemed = redeemer.redeem(seeds.addresses(), this::routeConflict);
+        Redeemer.Redeemed redeemed =
+                redeemer.redeem(
+                        seeds.addresses(),
+                        network -> {
+                            requireUsableRange(network);
+                            return null;
+                        });
 
         attempt = new Attempt(invitation.cluster(), keys);
         return new Credentials(
@@ -266,10 +272,7 @@ final class NodeMaker {
     /// it would stay in the cluster as a node that never answers.
     private @Nullable String joinRefusal(
             OverlayNetwork network, Credentials credentials, NodeRecord record) {
-        String conflict = routeConflict(network);
-        if (conflict != null) {
-            return conflict;
-        }
+        requireUsableRange(network);
         try {
             int epoch = credentials.secret.number();
             var cluster = new ClusterDescriptor(credentials.cluster, "", network, epoch);
@@ -280,9 +283,23 @@ final class NodeMaker {
         }
     }
 
-    private @Nullable String routeConflict(OverlayNetwork network) {
-        rangeRefusal = ranges.refusal(network.prefix(), "join a cluster with another range");
-        return rangeRefusal == null ? null : rangeRefusal.summary();
+    private void requireUsableRange(OverlayNetwork network) {
+        RefusalDetail refusal =
+                ranges.refusal(network.prefix(), "join a cluster with another range");
+        if (refusal != null) {
+            throw new RangeRefused(refusal);
+        }
+    }
+
+    /// Ends an exchange from within its objection, whose result has no room for remedies.
+    private static final class RangeRefused extends RuntimeException {
+        private static final long serialVersionUID = 1;
+        final transient RefusalDetail detail;
+
+        RangeRefused(RefusalDetail detail) {
+            super(detail.summary());
+            this.detail = detail;
+        }
     }
 
     private List<HostPort> endpoints(List<String> texts) throws RefusedException {
