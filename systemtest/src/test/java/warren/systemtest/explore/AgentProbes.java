@@ -2,6 +2,8 @@
 package warren.systemtest.explore;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +45,25 @@ final class AgentProbes implements Probes {
         long now = System.nanoTime();
         long turn = lastTurns.merge(node, now, (last, _) -> Math.max(now, last + INTERVAL_NANOS));
         Pause.of(Duration.ofNanos(turn - now));
+        awaitCpu();
+    }
+
+    /// Slows the calls of all scenarios while threads wait for a CPU. Otherwise the calls pile up,
+    /// until they starve the agents and tunnels whose traffic they should describe.
+    private static synchronized void awaitCpu() {
+        int limit = 2 * Runtime.getRuntime().availableProcessors();
+        for (int i = 0; i < 10 && runnableThreads() > limit; i++) {
+            Pause.of(Duration.ofMillis(15));
+        }
+    }
+
+    private static int runnableThreads() {
+        try {
+            return Integer.parseInt(
+                    Files.readString(Path.of("/proc/loadavg")).split("[ /]", -1)[3]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

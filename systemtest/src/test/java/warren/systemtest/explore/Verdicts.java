@@ -80,7 +80,10 @@ record Verdicts(World world) {
                         && from.networks().contains("default");
         boolean tried = byGateway || (canEnter(from) && !(hasRule && port == Port.NONE));
         boolean assumesListener =
-                !canEnter(flow.to()) && seen == Observation.REFUSED && said == Outcome.CONNECTED;
+                !canEnter(flow.to())
+                        && seen == Observation.REFUSED
+                        && (said == Outcome.CONNECTED
+                                || (said == Outcome.STALLS && !world.isFaultless()));
         return !tried && (assumesListener || (said == Outcome.UNKNOWN && !agentsTalk(flow)));
     }
 
