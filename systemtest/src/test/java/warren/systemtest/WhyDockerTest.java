@@ -239,6 +239,33 @@ final class WhyDockerTest {
     }
 
     @Test
+    void aPublishedPortIsToldFromAClosedPortOfTheHost() {
+        cluster.onB
+                .docker(
+                        "run",
+                        "--detach",
+                        "--stop-signal=KILL",
+                        "--name=published",
+                        "--network=warren",
+                        "--publish=8080:80",
+                        "--publish=8081:81",
+                        "busybox",
+                        "sh",
+                        "-c",
+                        SERVER)
+                .orFail();
+        awaitOutput("a reaches b:8080", "a", "b:8080");
+        awaitOutput("docker ps --filter publish=8081", "a", "b:8081");
+        assertEquals(
+                "published",
+                cluster.onB
+                        .docker("ps", "--filter", "publish=8081", "--format={{.Names}}")
+                        .out()
+                        .strip());
+        awaitOutput("add 8082 to `serve`", "a", "b:8082");
+    }
+
+    @Test
     void aNameOnAnOrdinaryDockerNetworkIsNotTried() {
         cluster.onB.docker("network", "create", "ordinary").orFail();
         run(cluster.onB, "cache", "ordinary", SERVER);

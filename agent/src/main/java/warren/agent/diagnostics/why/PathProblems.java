@@ -146,6 +146,22 @@ public final class PathProblems {
                 .fix("look for a firewall rule that rejects the port");
     }
 
+    /// For a port of a node that is reached without the setting `serve`, as a published port is.
+    static Diagnosis refusedBehindHost(Connection connection) {
+        String node = connection.to().nodeName();
+        return ProblemCode.NOTHING_LISTENS
+                .of(node + " refuses connections on " + Connection.portText(connection.ports()))
+                .because(
+                        "the port is probably published by a container whose server does not accept the connection")
+                .fix(
+                        "find that container on "
+                                + node
+                                + ", and give `warren why` its name and its own port",
+                        "docker ps --filter publish=" + connection.ports().first())
+                .fix(
+                        "if the server runs on the host itself, add the port to `serve`, and allow it in the host's firewall");
+    }
+
     /// @param listener the address of the listening socket; null if the sockets are unknown
     static Diagnosis portBlocked(
             Connection connection, @Nullable String listener, Reply.Kind reply) {
@@ -160,6 +176,11 @@ public final class PathProblems {
                                 + to.name());
         if (listener != null) {
             blocked = blocked.because("a server listens on that port, bound to " + listener);
+        }
+        if (to.isNode() && reply == Reply.Kind.REFUSED) {
+            blocked =
+                    blocked.fix(
+                            "if a container publishes the port, give `warren why` its name and its own port");
         }
         blocked =
                 to.isNode()

@@ -85,6 +85,11 @@ record PathVerdict(
                         // The configuration forbids the connection.
                         new Row(true, NO_PATH, path.fault(ProblemCode.ADDRESS_CONFLICT)),
                         new Row(true, ISOLATED, connection.isolation()),
+                        // A closed port of a host replies with an ICMP error, and not with a reset.
+                        new Row(
+                                refused && connection.to().isNode() && port.refusal() != null,
+                                NOTHING_LISTENS,
+                                refused ? PathProblems.refusedBehindHost(connection) : null),
                         new Row(true, REFUSED_BY_RULE, atDestination(port.refusal())),
                         // A node refuses connections to an address that has no container.
                         new Row(refused, NO_PATH, absent),
@@ -176,16 +181,14 @@ record PathVerdict(
         boolean answered = reply.is(Reply.Kind.ANSWERED);
         String via = route == null || route.kind() == PathInfo.Kind.NONE ? null : route.text();
         List<String> evidence = new ArrayList<>(List.of(reply.text()));
+        boolean assumesServer =
+                row.outcome == STALLS
+                        || (row.outcome == CONNECTED && (!pings || connection.isUdp()));
+        if (assumesServer && !answered && connection.hasPort() && port.listener() == null) {
+            evidence.add(
+                    "it is not known whether " + connection.to().name() + " listens on that port");
+        }
         if (row.outcome == CONNECTED) {
-            if (!answered
-                    && (!pings || connection.isUdp())
-                    && connection.hasPort()
-                    && port.listener() == null) {
-                evidence.add(
-                        "it is not known whether "
-                                + connection.to().name()
-                                + " listens on that port");
-            }
             Stream.ofNullable(via)
                     .forEach(it -> evidence.add("the path between the nodes is " + it));
             Stream.ofNullable(size).forEach(it -> evidence.add("packets of " + it + " bytes pass"));

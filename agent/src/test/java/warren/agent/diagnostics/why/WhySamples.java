@@ -33,6 +33,7 @@ public final class WhySamples {
                 PathProblems.unconfirmed("db", AccessRule.parse("web"), "web", port, "host-b"),
                 PathProblems.notServed("host-b", port).on("host-b"),
                 PathProblems.refused(connection),
+                PathProblems.refusedBehindHost(connection),
                 PathProblems.portBlocked(connection, "0.0.0.0", Reply.Kind.TIMED_OUT),
                 PathProblems.portBlocked(connection, "::", Reply.Kind.REFUSED),
                 PathProblems.portBlocked(
