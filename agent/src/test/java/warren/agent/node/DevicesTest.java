@@ -473,7 +473,22 @@ class DevicesTest {
                 List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
             String verdict = node.call(Routes.WHY, request).explanation().verdict();
             assertTrue(verdict.contains("answers small pings, but none of 1280 bytes"), verdict);
+            assertTrue(verdict.contains("but transfers hang"), verdict);
         }
+    }
+
+    @Test
+    void aDeviceNeedsOnlyThePacketSizeOfTheWholePath() throws IOException {
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));
+        agents.network().narrow(1280);
+        gateway.restart();
+        agents.pass(Duration.ofMinutes(3));
+        connectFrom("198.51.100.7");
+        agents.network().filterTunnels(1200);
+        var why =
+                gateway.daemon()
+                        .call(Routes.WHY, new WhyRequest("laptop", db.container().toString()));
+        assertTrue(why.explanation().good(), why::jsonText);
     }
 
     @Test

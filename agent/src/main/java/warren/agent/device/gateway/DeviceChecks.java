@@ -38,7 +38,9 @@ public record DeviceChecks(
     /// @param testable whether the device accepts packets from this node's address
     /// @param target whether the device is the destination, and so has to answer pings. A device
     ///     that only sends traffic may ignore pings
-    public State state(Device device, boolean testable, boolean target) throws IOException {
+    /// @param pathMtu of the rest of the path, which limits the packets that the device exchanges
+    public State state(Device device, boolean testable, boolean target, int pathMtu)
+            throws IOException {
         observe.run();
         DeviceSessions.Session session = sessions.of(device);
         String title = "device " + device.name() + " (" + device.address() + ")";
@@ -58,17 +60,17 @@ public record DeviceChecks(
                         connected + "; it ignores pings, or its tunnel has been off since then",
                         null);
             }
-            if (replies < MOST
-                    || !host.answersLargePings(
-                            device.address(), NodeNetwork.DEVICE_MTU, PING_TIMEOUT)) {
-                problem = losesPings(device.name(), replies).because(connected);
+            int size = Math.min(pathMtu, NodeNetwork.DEVICE_MTU);
+            if (replies < MOST || !host.answersLargePings(device.address(), size, PING_TIMEOUT)) {
+                problem = losesPings(device.name(), replies, size).because(connected);
             }
         }
         return new State(connected, problem);
     }
 
     /// @param replies to the small pings. If there are enough, the large pings were lost
-    static Diagnosis losesPings(String device, int replies) {
+    /// @param size of the large pings
+    static Diagnosis losesPings(String device, int replies, int size) {
         if (replies == 0) {
             return ProblemCode.DEVICE_UNREACHABLE
                     .of(device + " does not answer pings")
@@ -81,8 +83,7 @@ public record DeviceChecks(
                     "unless the device limits pings, look for packet loss between the device and its gateway");
         }
         return ProblemCode.DEVICE_UNREACHABLE.of(
-                "%s answers small pings, but none of %d bytes"
-                        .formatted(device, NodeNetwork.DEVICE_MTU),
+                "%s answers small pings, but none of %d bytes".formatted(device, size),
                 "let UDP packets of 1360 bytes (1280 plus tunnel headers) pass between the device and its gateway");
     }
 

@@ -71,7 +71,8 @@ public record PathEndInspector(
                 if (device != null) {
                     // On an isolated network, a device accepts nothing from this node's address.
                     boolean testable = map.get().cluster().network().around(address).isCommon();
-                    connected.add(devices.state(device, testable, address.equals(target)));
+                    int mtu = peer == null ? NodeNetwork.DEVICE_MTU : map.get().mtu(peer.id());
+                    connected.add(devices.state(device, testable, address.equals(target), mtu));
                     routes.add(RouteLookup.of(kernel, snapshot, address, NodeNetwork.DEVICE_LINK));
                     continue;
                 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.diagnostics.remote.AsyncResult;
@@ -23,6 +24,7 @@ import warren.agent.map.LiveMap;
 import warren.agent.map.SelectedPath;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
@@ -68,13 +70,17 @@ public record PathTester(
         TransferTester.Result transfers =
                 new TransferTester(map, tester, reply, facts.path)
                         .test(admitsPing(connection, facts.port), facts.isOpen(connection));
+        Diagnosis stall =
+                transfers.stall() == null && facts.pings && isDevice(connection.from())
+                        ? facts.path.fault(ProblemCode.DEVICE_UNREACHABLE)
+                        : transfers.stall();
         return new PathVerdict(
                         connection,
                         reply,
                         facts.port,
                         facts.path,
                         facts.pings,
-                        transfers.stall(),
+                        stall,
                         peer == null ? null : report.path(peer),
                         transfers.size())
                 .report(map.get().own().name(), peer == null ? null : slow(peer, reply));
@@ -123,6 +129,9 @@ public record PathTester(
                 && admitsPing(connection, first.port)) {
             return new Facts(first.reply, first.port, first.path, pings(tester));
         }
+        if (isDevice(connection.from()) && onlyLosesSomePackets(connection, first.path)) {
+            return new Facts(first.reply, first.port, first.path, true);
+        }
         if (first.path.fault() == null && gatewayCanStandIn(connection, first.port)) {
             Reply own = tester.attempt(connection.ports().first(), LONG_TIMEOUT);
             if (own.isFromDestination()) {
@@ -158,6 +167,23 @@ public record PathTester(
     private PortChecks.State completed(
             PortChecks.State port, Connection connection, PathState path) {
         return port.unasked() != null && path.unasked() == null ? ports.check(connection) : port;
+    }
+
+    /// Whether the only faults are on the links of devices, which still pass some small packets.
+    private boolean onlyLosesSomePackets(Connection connection, PathState path) {
+        return !path.faults().isEmpty()
+                && path.faults().stream()
+                        .allMatch(
+                                it ->
+                                        ProblemCode.DEVICE_UNREACHABLE.matches(it)
+                                                && it.node() == null)
+                && Stream.of(connection.from(), connection.to())
+                        .filter(this::isDevice)
+                        .map(it -> Objects.requireNonNull(it.address()))
+                        .allMatch(
+                                it ->
+                                        host.ping(it, ConnectionTester.BURST, 1, 0, SHORT_TIMEOUT)
+                                                > 0);
     }
 
     /// Whether this node's own attempt improves the prediction for its device. The destination must

@@ -14,8 +14,8 @@ public final class DeviceCheckSamples {
         Endpoint last = Endpoint.of(IpAddress.parse("198.51.100.7"), 40000);
         return List.of(
                 DeviceChecks.lostInRestart("device laptop (10.100.0.9)", last, 51823),
-                DeviceChecks.losesPings("laptop", 0),
-                DeviceChecks.losesPings("laptop", 6),
-                DeviceChecks.losesPings("laptop", 20));
+                DeviceChecks.losesPings("laptop", 0, 1280),
+                DeviceChecks.losesPings("laptop", 6, 1280),
+                DeviceChecks.losesPings("laptop", 20, 1280));
     }
 }
