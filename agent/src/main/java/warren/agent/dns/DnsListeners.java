@@ -27,8 +27,8 @@ public interface DnsListeners extends Closeable {
     /// Whether devices can resolve names, or the node has none.
     boolean servesDevices();
 
-    /// Why [#servesDevices] is false; null if it is true. Slow, because it searches for the program
-    /// that holds the port.
+    /// Why [#servesDevices] is false; null if it is true, or if the devices have no link. Slow,
+    /// because it searches for the program that holds the port.
     @Nullable String deviceProblem();
 
     /// Sends a query from inside a container's namespace, as a program there would. Blocks.

@@ -4,6 +4,8 @@ package warren.agent.dns;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -139,7 +141,17 @@ public final class LinuxDnsListeners implements DnsListeners {
     @Override
     public @Nullable String deviceProblem() {
         List<String> causes = deviceFailures.stream().map(Failure::explain).toList();
-        return causes.isEmpty() ? null : String.join(", and ", causes);
+        return causes.isEmpty() || lacksGatewayAddress() ? null : String.join(", and ", causes);
+    }
+
+    /// The address is missing if the devices' link could not be set up, which has its own report.
+    private static boolean lacksGatewayAddress() {
+        try {
+            return NetworkInterface.getByInetAddress(NodeNetwork.GATEWAY_IPV4.toInetAddress())
+                    == null;
+        } catch (SocketException _) {
+            return false;
+        }
     }
 
     @Override
