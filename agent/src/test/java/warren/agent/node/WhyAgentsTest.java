@@ -362,11 +362,9 @@ class WhyAgentsTest {
     }
 
     @Test
-    void aNodeThatSeemsSilentGetsTimeToReply() throws IOException {
-        agents.network().connect((one, other) -> one != b.host() && other != b.host());
-        pass(30);
-        agents.network().connect((_, _) -> true);
-        agents.network().slowDown(Duration.ofMillis(2500));
+    void aNodeThatSeemsSilentGetsASecondAttempt() throws IOException {
+        List<String> attempts = a.host().namespaces().attempts;
+        agents.network().connect((_, _) -> attempts.size() > 1);
         WhyDetail why = why(a, "web", "db:80");
         assertEquals("web reaches db:80", why.headline(), why::jsonText);
     }

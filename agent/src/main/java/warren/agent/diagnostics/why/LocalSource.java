@@ -69,7 +69,9 @@ final class LocalSource {
                 && names.queryFailure(client, name, DnsQuery.AAAA) == null) {
             take(source, connections.size(), forMember);
             List<WhyReport> overIpv6 =
-                    tryAll(connections.stream().map(Connection::overIpv6).toList(), _ -> false);
+                    tryAll(
+                            connections.stream().map(Connection::overIpv6).toList(),
+                            toPausedReplica());
             results = WhyReport.ofBothVersions(results, overIpv6);
         }
         parts.addAll(results);
@@ -95,7 +97,7 @@ final class LocalSource {
                         .filter(it -> Readiness.PAUSED.label().equals(it.readiness()))
                         .map(it -> it.container().address())
                         .collect(Collectors.toSet());
-        return it -> paused.contains(it.address().toString());
+        return it -> paused.contains(String.valueOf(tester.map().get().ipv4(it.address())));
     }
 
     private synchronized void take(Target source, int connections, boolean forMember)
