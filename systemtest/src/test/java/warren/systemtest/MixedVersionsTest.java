@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import warren.control.ControlClient;
 import warren.control.InitRequest;
 import warren.control.LeaveRequest;
 import warren.control.PeerStatus;
+import warren.control.WhyRequest;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
@@ -93,6 +95,23 @@ final class MixedVersionsTest {
         c.warrenReading(token, "join", "-", "--name", "c").orFail();
         reattach(c);
         awaitCluster(a, b);
+    }
+
+    /// An older agent calls a slow peer unreachable, which `why` must not repeat.
+    @Test
+    void aPredictionForAnOlderSourceAllowsForASlowPath() {
+        c = new WarrenNode(lan.machine("c", 3), current);
+        nodes = List.of(a, b, c);
+        a.init();
+        b.join(a);
+        c.join(a);
+        nodes.forEach(node -> node.container(container(node), address(node)));
+        awaitCluster(b, c);
+        lan.delay(1, Duration.ofMillis(1200));
+        for (WarrenNode target : List.of(b, c)) {
+            var why = b.ask(agent -> agent.why(new WhyRequest(container(a), container(target))));
+            assertTrue(why.good(), why.verdict());
+        }
     }
 
     private static void joinByInvitation(WarrenNode node, WarrenNode issuer) {

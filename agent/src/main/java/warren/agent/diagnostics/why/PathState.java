@@ -50,6 +50,19 @@ record PathState(
                     ProblemCode.NO_UNDERLAY_ROUTE,
                     ProblemCode.SECRET_OUTDATED);
 
+    /// The problems that an older agent infers from replies that do not arrive in time.
+    private static final Set<ProblemCode> FROM_TIMEOUTS =
+            Set.of(
+                    ProblemCode.CONTAINER_UNREACHABLE,
+                    ProblemCode.FIREWALL_DROPS_GOSSIP,
+                    ProblemCode.MTU_BLACK_HOLE,
+                    ProblemCode.NO_RELAY,
+                    ProblemCode.PEER_AGENT_DOWN,
+                    ProblemCode.PEER_UNREACHABLE,
+                    ProblemCode.TUNNEL_FILTERED,
+                    ProblemCode.UDP_BLOCKED,
+                    ProblemCode.VXLAN_BLOCKED);
+
     /// The state of a path that does not leave this node.
     ///
     /// @param crossesUnderlay whether one end is a device
@@ -167,6 +180,28 @@ record PathState(
                         it ->
                                 !connection.address().isV4()
                                         || !ProblemCode.FIREWALL_DROPS_NDP.matches(it));
+    }
+
+    boolean blamesTimeouts() {
+        return faults.stream().anyMatch(PathState::isFromTimeout);
+    }
+
+    /// Removes what an older agent has inferred from timeouts.
+    ///
+    /// @param untested null if a test with longer timeouts has passed
+    PathState withoutTimeouts(@Nullable Diagnosis untested) {
+        return new PathState(
+                silence,
+                connected,
+                untested,
+                faults.stream().filter(it -> !isFromTimeout(it)).toList(),
+                others.stream().filter(it -> !isFromTimeout(it)).toList(),
+                unrelated,
+                checks.stream().filter(it -> !it.isBad()).toList());
+    }
+
+    private static boolean isFromTimeout(Diagnosis problem) {
+        return FROM_TIMEOUTS.stream().anyMatch(code -> code.matches(problem));
     }
 
     /// The likeliest fault with one of these codes, or with any code if none is given.

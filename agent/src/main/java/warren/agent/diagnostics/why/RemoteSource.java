@@ -30,6 +30,9 @@ record RemoteSource(
     /// How long to wait for a node that does not even answer an echo request.
     private static final Duration SILENT_TIMEOUT = Duration.ofSeconds(2);
 
+    /// The timeouts of an older agent are fixed, and may expire from this round trip on.
+    private static final Duration OLDER_LIMIT = Duration.ofMillis(400);
+
     WhyReport test(Member node, Target source, Service service) throws IOException {
         String name = source.nodeName();
         if (!node.record().supports(Capability.CONNECTION_TESTS)) {
@@ -61,9 +64,43 @@ record RemoteSource(
                 Objects.toString(
                         connection.to().address(), targets.nodeId(connection.to()).toString());
         Response response = request(older, connection.from(), to);
-        return response.detail == null
-                ? response.path
-                : PathState.fromOlder(older.record().name(), response.detail);
+        if (response.detail == null) {
+            return response.path;
+        }
+        PathState path = PathState.fromOlder(older.record().name(), response.detail);
+        return path.blamesTimeouts() && mayBeSlow(older, connection.to().node())
+                ? retest(path, older, connection.to().node())
+                : path;
+    }
+
+    /// Estimates the round trip between two nodes from this node's round trips to both.
+    ///
+    /// @param destination null for this node
+    private boolean mayBeSlow(Member older, @Nullable Member destination) {
+        if (destination == null) {
+            return client.roundTrip(older).compareTo(OLDER_LIMIT) >= 0;
+        }
+        return !destination.id().equals(older.id())
+                && client.echoes(destination, 0, DiagnosticClient.PING_TIMEOUT)
+                && client.roundTrip(older)
+                                .plus(client.roundTrip(destination))
+                                .compareTo(OLDER_LIMIT)
+                        >= 0;
+    }
+
+    /// Lets the destination's node test the tunnel, with timeouts that follow the round trip.
+    private PathState retest(PathState path, Member older, @Nullable Member destination)
+            throws IOException {
+        if (destination != null && !destination.record().supports(Capability.CONNECTION_TESTS)) {
+            return path.withoutTimeouts(PathProblems.tooSlowForOlder(older.record().name()));
+        }
+        Target from = targets.node(destination);
+        var to = new Service(older.id().toString(), Ports.ALL);
+        WhyReport reverse =
+                destination == null
+                        ? local.test(from, to, /* forMember= */ false)
+                        : test(destination, from, to);
+        return reverse.isGood() ? path.withoutTimeouts(null) : path;
     }
 
     /// For a source whose node cannot try its connections. Rules and ports are checked from here.

@@ -52,6 +52,7 @@ public final class WhySamples {
                 PathProblems.missing(db),
                 PathProblems.vxlanBlocked(connection),
                 PathProblems.ruleUnknown(db),
+                PathProblems.tooSlowForOlder("host-a"),
                 PathProblems.unexplained(connection),
                 PathProblems.unresolved(web, "db", "port unreachable"),
                 PathProblems.otherResolver(web, IpAddress.parse("192.0.2.53")),
