@@ -340,7 +340,12 @@ final class Faults {
     }
 
     private static Fault local(String name, String dropped, String hook, String rules) {
-        return fault("local-" + name, "firewall-drops-" + dropped, onA(table("inet", hook, rules)))
+        // A path that the previous row has left on a relay would be blamed on these rules.
+        Action direct = AWAIT_DIRECT.then(lab -> Paths.await(lab.a, "c", "direct"));
+        return fault(
+                        "local-" + name,
+                        "firewall-drops-" + dropped,
+                        direct.then(onA(table("inet", hook, rules))))
                 .firewall("a")
                 .cleanup(onA(DELETE_TABLE));
     }
