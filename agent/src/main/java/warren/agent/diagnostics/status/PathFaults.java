@@ -125,10 +125,11 @@ public final class PathFaults {
             Function<PathSnapshot.Path, @Nullable F> faultOf,
             BiFunction<F, List<String>, Diagnosis> describe) {
         Map<F, List<String>> peers = new TreeMap<>();
-        for (var entry : map.paths().paths().entrySet()) {
-            F fault = faultOf.apply(entry.getValue());
-            if (fault != null && map.carriesTraffic(entry.getKey())) {
-                peers.computeIfAbsent(fault, _ -> new ArrayList<>()).add(map.name(entry.getKey()));
+        for (Member peer : map.peers()) { // a forgotten node has a path too, but no traffic
+            PathSnapshot.Path path = map.paths().paths().get(peer.id());
+            F fault = path == null ? null : faultOf.apply(path);
+            if (fault != null && map.carriesTraffic(peer.id())) {
+                peers.computeIfAbsent(fault, _ -> new ArrayList<>()).add(map.name(peer.id()));
             }
         }
         return peers.entrySet().stream()
