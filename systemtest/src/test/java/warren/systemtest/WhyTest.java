@@ -2,6 +2,7 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -168,12 +169,24 @@ final class WhyTest {
     @Test
     @Order(5)
     void aLinkLosesLargePackets() {
+        Paths.await(a, "b", "direct");
+        Paths.await(b, "a", "direct");
         lan.bridge()
                 .sh(
                         "nft 'table bridge own { chain own { type filter hook forward priority 0;"
                                 + " meta length > 1400 drop; }; }'");
-        expect(a, null, "b", "small packets pass, but those of 1420 bytes are lost");
-        lan.bridge().sh("nft delete table bridge own");
+        try {
+            // The node may adapt its MTU before `why` has confirmed the loss.
+            String first = a.ask(agent -> agent.why(new WhyRequest(null, "b"))).verdict();
+            assertTrue(
+                    first.contains("those of 1420 bytes are lost")
+                            || first.startsWith("a reaches b"),
+                    first);
+            assertFalse(first.contains("1420 bytes pass"), first);
+            expect(a, null, "b", "packets of 1320 bytes pass");
+        } finally {
+            lan.bridge().sh("nft delete table bridge own");
+        }
     }
 
     @Test

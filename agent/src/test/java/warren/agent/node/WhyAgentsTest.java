@@ -382,4 +382,12 @@ class WhyAgentsTest {
             pass(30);
         }
     }
+
+    @Test
+    void aPathThatKeepsLosingLargePacketsStalls() throws IOException {
+        agents.network().filterTunnels(1300);
+        assertSays(
+                "transfers hang: small packets pass, but those of 1420 bytes are lost",
+                why(a, "web", "db:80"));
+    }
 }

@@ -28,15 +28,16 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathSta
     Result test(boolean admitsPing, boolean open) {
         boolean mayWork = reply.is(Reply.Kind.ANSWERED) || (open && reply.is(Reply.Kind.NOT_TRIED));
         Member peer = tester.connection().to().node();
-        int mtu = peer == null ? map.get().mtu() : map.get().mtu(peer.id());
-        if (!tester.connection().address().isV4()) {
-            mtu = Math.max(mtu, HostNetwork.MIN_MTU); // whatever the path MTU
-        }
+        int pathMtu = peer == null ? map.get().mtu() : map.get().mtu(peer.id());
+        int mtu =
+                tester.connection().address().isV4()
+                        ? pathMtu
+                        : Math.max(pathMtu, HostNetwork.MIN_MTU);
         Integer size =
                 reply.is(Reply.Kind.ANSWERED) && admitsPing ? tester.passingSize(mtu, reply) : null;
         Diagnosis stall = reportedStall(size);
         if (stall == null && mayWork && peer != null && !Objects.equals(size, mtu)) {
-            stall = blackHole(peer, mtu);
+            stall = blackHole(peer, mtu, mtu > pathMtu);
         }
         return new Result(size, stall);
     }
@@ -62,7 +63,8 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathSta
 
     /// Tests large packets between the nodes, because the destination has answered no large ping.
     /// A short outage loses large packets too, so small packets must pass between two failures.
-    private @Nullable Diagnosis blackHole(Member peer, int size) {
+    private @Nullable Diagnosis blackHole(Member peer, int size, boolean exceedsPathMtu) {
+
         boolean lost =
                 path.connected()
                         && !passes(peer, size)
@@ -72,7 +74,7 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathSta
             return null;
         }
         String name = peer.record().name();
-        return size > map.get().mtu(peer.id())
+        return exceedsPathMtu
                 ? PathProblems.tooNarrowForIpv6(name)
                 : PathProblems.blackHole(name, size, path.unasked() == null);
     }
