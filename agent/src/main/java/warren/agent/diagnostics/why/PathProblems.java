@@ -221,10 +221,12 @@ public final class PathProblems {
         return blocked.because(
                         "the setting `serve` does not open a port in the host's own firewall")
                 .fix(
-                        "allow the port in the firewall of " + node + ", for example in ufw",
+                        "allow the port in the firewall of %s, for example in ufw, which needs `IPV6=yes` in /etc/default/ufw"
+                                .formatted(node),
                         ufw.toString())
                 .fix(
-                        "if " + node + " uses firewalld, run this there",
+                        "if %s uses firewalld, run this there, and add `--zone=ZONE` if the overlay network is not in the default zone"
+                                .formatted(node),
                         FirewallText.firewalld(firewalld.toString()));
     }
 
