@@ -11,6 +11,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.route.AssignedAddress;
+import warren.linux.route.Rtnetlink;
 import warren.linux.sockdiag.SocketDiag;
 import warren.net.IpAddress;
 
@@ -47,12 +49,16 @@ public final class SocketTable {
         return listeners(tcp, () -> SocketDiag.listeners(tcp));
     }
 
-    /// @param diag also knows `IPV6_V6ONLY` and the backlog, which `/proc` does not show
+    /// @param diag also knows the socket options and the backlog, which `/proc` does not show
     static List<Listener> listeners(
             boolean tcp, NetworkNamespace.Work<List<SocketDiag.Entry>, IOException> diag)
             throws IOException {
         try {
-            return diag.run().stream().map(SocketTable::listener).distinct().toList();
+            List<Listener> found = new ArrayList<>();
+            for (SocketDiag.Entry socket : diag.run()) {
+                addresses(socket).forEach(it -> found.add(listener(socket, it)));
+            }
+            return found.stream().distinct().toList();
         } catch (IOException _) {
             // The kernel's diag modules are optional, and most sockets on :: accept IPv4.
             List<Connection> sockets = tcp ? read("tcp", LISTEN) : read("udp", UNCONNECTED);
@@ -63,11 +69,29 @@ public final class SocketTable {
         }
     }
 
-    private static Listener listener(SocketDiag.Entry socket) {
+    /// A socket on `0.0.0.0` or `::` that is bound to one interface, such as `lo`, counts as bound
+    /// to the addresses of that interface. An interface without addresses may be a VRF.
+    private static List<IpAddress> addresses(SocketDiag.Entry socket) throws IOException {
+        IpAddress bound = unmapped(socket.address());
+        if (socket.link() == 0 || !bound.toInetAddress().isAnyLocalAddress()) {
+            return List.of(bound);
+        }
+        try (Rtnetlink kernel = Rtnetlink.open()) {
+            List<IpAddress> assigned =
+                    kernel.addresses().stream()
+                            .filter(it -> it.link() == socket.link())
+                            .map(AssignedAddress::address)
+                            .filter(it -> it.isV4() ? !socket.ipv6Only() : !bound.isV4())
+                            .toList();
+            return assigned.isEmpty() ? List.of(bound) : assigned;
+        }
+    }
+
+    private static Listener listener(SocketDiag.Entry socket, IpAddress address) {
         return new Listener(
-                unmapped(socket.address()),
+                address,
                 socket.port(),
-                socket.ipv6Only() && socket.address().equals(ANY_IPV6),
+                socket.ipv6Only() && address.equals(ANY_IPV6),
                 socket.queueFull());
     }
 

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.route.LinkSettings;
+import warren.linux.route.Rtnetlink;
 import warren.linux.sockdiag.SocketDiag;
 import warren.net.IpAddress;
 
@@ -24,15 +26,15 @@ import warren.net.IpAddress;
 class SocketTableTest {
     private static final IpAddress ANY = IpAddress.parse("::");
 
-    /// Java cannot set `IPV6_V6ONLY`.
+    /// Listens on port 5432 with a socket option that Java cannot set.
     private static final String SERVER =
             """
-            import socket, sys
-            tcp = sys.argv[1] == "tcp"
-            s = socket.socket(socket.AF_INET6, socket.SOCK_STREAM if tcp else socket.SOCK_DGRAM)
-            s.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
-            s.bind(("::", 5432))
-            if tcp:
+            import sys
+            from socket import *
+            s = socket(%s, %s)
+            s.setsockopt(%s)
+            s.bind(("", 5432))
+            if s.type == SOCK_STREAM:
                 s.listen()
             print("ready", flush=True)
             sys.stdin.read()
@@ -48,16 +50,7 @@ class SocketTableTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void findsTheSocketsThatRefuseIpv4(boolean tcp) throws IOException {
-
-        Process server =
-                new ProcessBuilder(
-                                "nsenter",
-                                "--net=" + namespace.path(),
-                                "python3",
-                                "-c",
-                                SERVER,
-                                tcp ? "tcp" : "udp")
-                        .start();
+        Process server = startServer("AF_INET6", tcp, "IPPROTO_IPV6, IPV6_V6ONLY, 1");
         try (NetworkChannel dual =
                 namespace.run(() -> tcp ? ServerSocketChannel.open() : DatagramChannel.open())) {
             dual.bind(new InetSocketAddress(5433));
@@ -71,6 +64,30 @@ class SocketTableTest {
         } finally {
             server.destroyForcibly();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSocketThatIsBoundToAnInterfaceHasItsAddresses(boolean tcp) throws IOException {
+        try (Rtnetlink kernel = Rtnetlink.open(namespace)) {
+            kernel.linkSet(kernel.link("lo").index(), LinkSettings.NONE.withUp(true));
+        }
+        Process server = startServer("AF_INET", tcp, "SOL_SOCKET, SO_BINDTODEVICE, b'lo'");
+        try {
+            assertEquals("ready", server.inputReader().readLine());
+
+            assertEquals(
+                    List.of(new SocketTable.Listener(IpAddress.parse("127.0.0.1"), 5432, false)),
+                    namespace.run(() -> SocketTable.listeners(tcp)));
+        } finally {
+            server.destroyForcibly();
+        }
+    }
+
+    private Process startServer(String family, boolean tcp, String option) throws IOException {
+        String program = SERVER.formatted(family, tcp ? "SOCK_STREAM" : "SOCK_DGRAM", option);
+        return new ProcessBuilder("nsenter", "--net=" + namespace.path(), "python3", "-c", program)
+                .start();
     }
 
     @Test

@@ -28,9 +28,10 @@ public final class SocketDiag {
 
     /// A listening TCP socket, or an unconnected UDP socket.
     ///
+    /// @param link the index of the interface that `SO_BINDTODEVICE` has selected; 0 for any
     /// @param ipv6Only whether the socket has the option `IPV6_V6ONLY`
     /// @param queueFull whether TCP drops new connections until the server calls `accept`
-    public record Entry(IpAddress address, int port, boolean ipv6Only, boolean queueFull) {}
+    public record Entry(IpAddress address, int port, int link, boolean ipv6Only, boolean queueFull) {}
 
     /// Lists the sockets of both address families.
     ///
@@ -67,13 +68,15 @@ public final class SocketDiag {
         int port = (in.field8() << 8) | in.field8();
         in.skip(2); // remote port
         IpAddress address = IpAddress.of(Arrays.copyOf(in.fieldBytes(16), addressLength));
-        in.skip(16 + 4 + 8 + 4); // remote address, interface, cookie and expiry
+        in.skip(16); // remote address
+        int link = in.field32();
+        in.skip(8 + 4); // cookie and expiry
         int queued = in.field32();
         int backlog = in.field32();
         in.skip(2 * 4); // user and inode
         AttributeReader attributes = in.attributes();
         boolean ipv6Only = attributes.seek(INET_DIAG_SKV6ONLY) && attributes.u8() != 0;
         // The queue holds one more than the backlog: see sk_acceptq_is_full in include/net/sock.h.
-        return new Entry(address, port, ipv6Only, listening && queued > backlog);
+        return new Entry(address, port, link, ipv6Only, listening && queued > backlog);
     }
 }
