@@ -24,10 +24,11 @@ public final class DuplicateNodes {
 
     private DuplicateNodes() {}
 
-    /// Names used by more than one node. Duplicates are harmless, because IDs identify nodes. A
-    /// dead node does not count: it has a finding of its own, and cannot be renamed.
+    /// Names used by more than one node. Case is ignored, as in DNS. Duplicates are harmless,
+    /// because IDs identify nodes. A dead node does not count: it has a finding of its own, and
+    /// cannot be renamed.
     public static List<Diagnosis> sameName(MembersView view) {
-        Map<String, List<NodeId>> byName = new TreeMap<>();
+        Map<String, List<NodeId>> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         byName.computeIfAbsent(view.own().name(), _ -> new ArrayList<>()).add(view.own().id());
         for (Member member : view.members()) {
             if (member.state().isPresent() && !member.isAbsentEphemeral()) {

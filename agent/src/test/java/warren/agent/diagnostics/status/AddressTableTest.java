@@ -108,7 +108,7 @@ class AddressTableTest {
 
     @Test
     void listsTheIdsOfNodesThatAreEasilyConfused() {
-        NodeRecord twin = claiming("self", 6);
+        NodeRecord twin = claiming("SELF", 6);
         MembersView view =
                 new MembersView(
                         self,
