@@ -75,7 +75,7 @@ final class ConfigCommandTest {
 
     @Test
     void showAndStatusNamePendingChanges() throws IOException {
-        var running = new RunningSettings(AgentConfig.standard(), file());
+        var running = new RunningSettings(AgentConfig.standard(), file(), "kernel");
         Files.writeString(file(), "port = 7\nport = 51830");
         try (FakeAgent agent = new FakeAgent(directory.resolve("agent.sock"))) {
             agent.answer("/v1/config", 200, running.report().jsonText());

@@ -224,11 +224,11 @@ final class DeviceTest {
                 "`why` finds no fault", agent -> agent.why(new WhyRequest("guest", "safe")).good());
         Explanation toGuest = why(gateway, null, "guest");
         assertTrue(
-                toGuest.verdict().contains("only containers on the isolated network"),
+                toGuest.verdict().contains("it reaches only the default network"),
                 toGuest::jsonText);
         assertFalse(toGuest.jsonText().contains("device-unreachable"), toGuest::jsonText);
         String fromHost = why(other, null, "safe").verdict();
-        assertTrue(fromHost.contains("only containers on the isolated network"), fromHost);
+        assertTrue(fromHost.contains("it reaches only the default network"), fromHost);
         assertReachesNoneOf(gossip, WEB, "10.100.0.4", "web.warren.internal");
         laptop.up(file);
         laptop.awaitPing("10.100.0.4");

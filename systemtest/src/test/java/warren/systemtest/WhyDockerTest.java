@@ -158,9 +158,35 @@ final class WhyDockerTest {
         run(cluster.onB, "plain", "none", "exec sleep 3000");
 
         awaitOutput(
-                "only containers on the isolated network front reach proxy", "on-host", "proxy:80");
+                "b and proxy share no network", "on-host", "proxy:80");
         awaitOutput("on-host cannot resolve the name proxy", "on-host", "proxy:80");
         awaitOutput("plain runs on b, but is on no Warren network", "proxy", "plain:80");
+    }
+
+    @Test
+    void theAdviceConnectsAComposeServiceThatLacksItsNetwork() {
+        cluster.onB
+                .docker(
+                        "run",
+                        "--detach",
+                        "--stop-signal=KILL",
+                        "--name=shop-mail-1",
+                        "--label=com.docker.compose.service=mail",
+                        "busybox",
+                        "sh",
+                        "-c",
+                        SERVER)
+                .orFail();
+        String advice = "network connect --alias mail front shop-mail-1";
+        awaitOutput(advice, "proxy", "mail:80");
+        awaitOutput(advice, "mail", "proxy:80");
+
+        cluster.onB.docker("network", "connect", "front", "shop-mail-1").orFail();
+        awaitOutput("shop-mail-1 runs on b, but lacks the name mail", "proxy", "mail:80");
+
+        cluster.onB.docker("network", "disconnect", "front", "shop-mail-1").orFail();
+        cluster.onB.docker(advice.split(" ")).orFail();
+        awaitOutput("proxy reaches mail:80", "proxy", "mail:80");
     }
 
     @Test
@@ -199,13 +225,14 @@ final class WhyDockerTest {
                 cluster.onB,
                 "pinned",
                 "back",
-                "echo %s app legacy >>/etc/hosts; echo nameserver 192.0.2.53 >/etc/resolv.conf; exec sleep 3000"
+                "echo %s app legacy >>/etc/hosts; echo 10.100.255.9 gone >>/etc/hosts; echo nameserver 192.0.2.53 >/etc/resolv.conf; exec sleep 3000"
                         .formatted(cluster.onB.address("db", "back")));
 
         awaitOutput(
                 "pinned reaches legacy:80\n  - /etc/hosts in pinned gives", "pinned", "legacy:80");
         awaitOutput("nothing listens on port 82/tcp of db", "pinned", "app:82");
         awaitOutput("cannot test whether pinned reaches localhost:80", "pinned", "localhost:80");
+        awaitOutput("gives gone the address 10.100.255.9, which no node owns", "pinned", "gone:80");
         awaitOutput("localhost is pinned itself", "pinned", "localhost:80");
         awaitOutput("pinned reaches db:80 by address, but not by name", "pinned", "db:80");
     }

@@ -179,8 +179,8 @@ public final class DockerEngine implements AutoCloseable, Feature {
         return new DiscoverySetting(gossip.view().own().name(), served, gossip.networks().table());
     }
 
-    /// Describes a Docker container on this node that has no Warren attachment of its own. Blocks
-    /// for requests to Docker unless that container runs. If it does not, an alias finds it too.
+    /// Describes a Docker container on this node that Warren's DNS does not know by this name.
+    /// Blocks for requests to Docker unless that container runs.
     public Placement placement(String containerName) {
         Driver now = driver;
         return now == null ? Placement.NONE : now.watch.placements().find(containerName);

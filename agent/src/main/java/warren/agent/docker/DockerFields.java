@@ -71,12 +71,12 @@ final class DockerFields extends TokenFilter {
                 }
             };
 
-    /// Of a container's labels, only those meant for Warren are read.
+    /// Of a container's labels, only those that Warren uses are read.
     private static final TokenFilter CONTAINER_LABELS =
             new TokenFilter() {
                 @Override
                 public @Nullable TokenFilter includeProperty(String name) {
-                    return WARREN_LABEL.matcher(name).lookingAt() ? FILTER : null;
+                    return isUsedLabel(name) ? FILTER : null;
                 }
             };
 
@@ -100,13 +100,17 @@ final class DockerFields extends TokenFilter {
         @Override
         public String getString() {
             String name = currentName();
-            return name != null && WARREN_LABEL.matcher(name).lookingAt()
+            return name != null && isUsedLabel(name)
                     ? BoundedText.read(delegate)
                     : super.getString();
         }
     }
 
     private DockerFields() {}
+
+    private static boolean isUsedLabel(String name) {
+        return name.equals(DockerLabels.SERVICE) || WARREN_LABEL.matcher(name).lookingAt();
+    }
 
     @Override
     public @Nullable TokenFilter includeProperty(String name) {

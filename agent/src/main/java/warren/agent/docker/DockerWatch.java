@@ -67,7 +67,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private volatile Map<String, RuleSource> ruleSources = Map.of();
     private volatile DockerShares shares = DockerShares.NONE;
     private volatile List<RunningContainer> running = List.of();
-    private volatile List<RunningContainer> unattached = List.of();
+    private volatile Set<String> warrenKeys = Set.of();
 
     /// @param background runs blocking requests, each on its own thread
     /// @param wakeLoop makes the loop call [#run] soon
@@ -125,7 +125,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     }
 
     DockerPlacements placements() {
-        return new DockerPlacements(docker, () -> unattached, subscription::isConnected);
+        return new DockerPlacements(docker, () -> running, () -> warrenKeys, subscription::isConnected);
     }
 
     /// Reports containers that run without their access rule: the rule was given as a label, an
@@ -214,8 +214,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         shares = inventory.shares(held);
         Map<String, ContainerNames> names = inventory.names(held, shares);
         ruleSources = inventory.ruleSources();
+        warrenKeys = held;
         running = inventory.running();
-        unattached = running.stream().filter(it -> it.container().keysIn(held).isEmpty()).toList();
         descriptions.set(shares.descriptions()); // before other nodes learn of them
         attachments.setNames(names);
         return names.size() == held.size();

@@ -101,7 +101,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     public Daemon(Host host, AgentConfig config, Path configFile, NodeFiles files) {
         this.host = host;
         this.config = config;
-        this.settings = new RunningSettings(config, configFile);
+        this.settings = new RunningSettings(config, configFile, host.tunnel().kind());
         this.files = files;
         this.tunnel = host.tunnel();
         this.resources = new HostResources(host, config, files);

@@ -13,7 +13,9 @@ import warren.agent.reconcile.RecordPublisher;
 import warren.agent.reconcile.TrustedSubnets;
 import warren.control.Trust;
 import warren.control.TrustRequest;
+import warren.control.api.Diagnosis;
 import warren.control.api.Routes;
+import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Implements `warren trust`. Thread-safe.
@@ -25,14 +27,17 @@ record TrustFeature(
         registry.addRoute(Routes.TRUST, _ -> trust());
         registry.addRoute(Routes.CHANGE_TRUST, this::trust);
         registry.addFindings(
-                Check.PATHS,
-                () ->
-                        publisher.unannounced().stream()
-                                .map(TrustMismatches::unusedAddress)
-                                .toList());
+                Check.PATHS, () -> publisher.unannounced().stream().map(this::explain).toList());
         registry.addFindings(Check.PATHS, () -> TrustMismatches.findings(core.gossip().view()));
         registry.addFinding(
                 Check.PATHS, () -> TrustMismatches.vxlanBlocked(core.map().get(), core.filter()));
+    }
+
+    /// @param unannounced an address of this host in a trusted subnet
+    private Diagnosis explain(IpAddress unannounced) {
+        return unannounced.equals(core.map().get().local().addresses().host())
+                ? TrustMismatches.overlayTrusted(unannounced)
+                : TrustMismatches.unusedAddress(unannounced);
     }
 
     private Trust trust() {

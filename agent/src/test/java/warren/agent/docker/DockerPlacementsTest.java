@@ -3,7 +3,10 @@ package warren.agent.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +15,10 @@ import warren.control.api.Placement;
 
 class DockerPlacementsTest {
     private final FakeDocker docker = new FakeDocker();
-    private final DockerPlacements placements = new DockerPlacements(docker, List::of, () -> true);
+    private final List<RunningContainer> running = new ArrayList<>();
+    private final DockerPlacements placements =
+            new DockerPlacements(
+                    docker, () -> running, () -> Set.of(DockerPlugin.key("attached")), () -> true);
 
     @BeforeEach
     void createNetworks() {
@@ -48,6 +54,41 @@ class DockerPlacementsTest {
         docker.containers(container("shop-db-1", state, network));
 
         assertEquals(found, placements.find(wanted).name());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "db, db, bridged, db, RUNNING",
+        "db, other, bridged, db, RUNNING",
+        "DB, db, '', other, RUNNING",
+        "db, db, attached, other, ALIAS_MISSING",
+        "db, db, attached, db,",
+        "web, db, bridged, db,"
+    })
+    void findsARunningContainerByItsServiceOrAlias(
+            String wanted, String service, String endpoint, String alias, Placement.State state)
+            throws Exception {
+        docker.answers.put(
+                "/containers/a/json",
+                """
+    {"Name":"/shop-db-1","State":{"Running":true},"Config":{"Labels":{"com.docker.compose.service":"%s"}},
+     "NetworkSettings":{"Networks":{"net":{"EndpointID":"%s","Aliases":["%s"]}}}}"""
+                        .formatted(service, endpoint, alias));
+        DockerContainer container = DockerContainer.parse(docker.get("/containers/a/json").body());
+        running.add(RunningContainer.of("a", container, Map.of()));
+
+        assertEquals(state, placements.find(wanted).state());
+        assertEquals(List.of(), container.labels().unknown());
+    }
+
+    @Test
+    void findsARestartingServiceAlthoughDockerDelaysItsInspection() {
+        docker.containers(
+                container("shop-db-1", "restarting", "back")
+                        .replace("{\"Id\"", "{\"Labels\":{\"com.docker.compose.service\":\"db\"},\"Id\""));
+        docker.answers.put("/containers/shop-db-1/json", "");
+
+        assertEquals(Placement.State.RESTARTING, placements.find("db").state());
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,10 +91,30 @@ class WhyAdviceTest {
                         .collect(Collectors.toMap(Attempt::node, Attempt::outcome)));
     }
 
+    @Test
+    void statusDoesNotAdviseAnOverlayAddressAsAnEndpoint() throws IOException {
+        a.configure("trust = 10.100.0.0/16");
+        agents.pass(Duration.ofSeconds(10));
+
+        String problems = a.status().problems().toString();
+        assertTrue(problems.contains("trusts the overlay network instead of a LAN"), problems);
+    }
+
+    @Test
+    void saysThatThePortBelongsToTheDestination() {
+        var swapped = new WhyRequest("db:5432", "web");
+        var refused = assertThrows(RefusedException.class, () -> b.daemon().call(Routes.WHY, swapped));
+
+        assertEquals("the source db:5432 cannot have a port", refused.problem().error());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "localhost:5432, localhost is web itself",
         "127.0.0.1:80, 127.0.0.1 is the source itself",
+        "db:http, invalid port in db:http",
+        "db:, invalid port in db:",
+        "db:80-90, invalid port in db:80-90",
         "http://db:5432/x, write db:5432",
         "HTTPS://my_db/a@b, write my_db:443",
         "jdbc:postgresql://me:secret@db/x, write db:PORT",

@@ -192,6 +192,11 @@ class WhyAgentsTest {
                 "web and app share no network (web is on the network warren; app is on the networks back, front)",
                 assertRows("web", "app:80", "b ISOLATED"));
         assertSays("connect to the name app", assertRows("proxy", back + "40:80", "b ISOLATED"));
+        assertSays(
+                "c and app share no network (c is a node, so it reaches only the default network; app is on the networks back, front)",
+                assertRows("c", "app:80", "b ISOLATED"));
+        assertSays("connect to the name app", assertRows("proxy", "app.back:80", "b ISOLATED"));
+        assertSays("proxy and store share no", assertRows("proxy", "store.back:80", "c ISOLATED"));
 
         server(b, "vault", "web");
         pass(5);

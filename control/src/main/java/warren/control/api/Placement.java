@@ -8,8 +8,8 @@ import warren.control.Message;
 ///
 /// @param owner the container whose network a sidecar shares; null for other kinds
 /// @param state null from an older agent, and if the node has no such container
-/// @param name the name of a stopped or restarting container, which an alias may have found; null
-///     for other containers, and from an older agent
+/// @param name the container's own name, because the request may have named an alias or a Compose
+///     service; null from an older agent
 public record Placement(
         Kind kind, @Nullable String owner, @Nullable State state, @Nullable String name)
         implements Message {
@@ -19,7 +19,7 @@ public record Placement(
         this(kind, owner, state, null);
     }
 
-    /// `UNKNOWN` means that the node has no such container, or only a stopped one.
+    /// `UNKNOWN` means that the node has no such container, or only a stopped or attached one.
     public enum Kind {
         HOST,
         SIDECAR,
@@ -36,6 +36,8 @@ public record Placement(
         ORPHANED,
         /// The container or its owner has `network_mode: none`.
         NETWORKING_OFF,
+        /// The container is attached, but without the name of its Compose service as an alias.
+        ALIAS_MISSING,
         RUNNING,
         STOPPED,
         UNKNOWN

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import warren.agent.problem.ProblemCode;
@@ -66,6 +67,16 @@ public final class ConfigCheck {
     private static ConfigCheck of(ParsedFile file, UnaryOperator<SettingValues> options) {
         SettingValues values = options.apply(file.values());
         return new ConfigCheck(file, values, new InvalidSettings(file).find(values));
+    }
+
+    /// The result on a host whose kernel is known to lack WireGuard.
+    ConfigCheck withoutKernelWireguard() {
+        if (!values.get(Settings.TUNNEL).equals(Optional.of("kernel"))) {
+            return this;
+        }
+        LineProblem unsupported = new InvalidSettings(file).kernelWithoutWireguard();
+        return new ConfigCheck(
+                file, values, Stream.concat(invalid.stream(), Stream.of(unsupported)).toList());
     }
 
     /// Whether an agent accepts the file. Ambiguous lines do not keep it from starting.

@@ -36,6 +36,15 @@ record InvalidSettings(ParsedFile file) {
         return found;
     }
 
+    LineProblem kernelWithoutWireguard() {
+        int line = file.lineOf(Settings.TUNNEL.name());
+        return new LineProblem(
+                line,
+                at(line, "requires WireGuard in the kernel")
+                        .because("this kernel had no WireGuard when the agent started")
+                        .fix("set `tunnel = auto`, which uses the kernel's WireGuard if there is one"));
+    }
+
     private LineProblem describe(PortTable.Collision collision) {
         int line =
                 Settings.names().stream()

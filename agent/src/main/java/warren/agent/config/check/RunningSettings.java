@@ -24,9 +24,12 @@ public final class RunningSettings {
     private final Path file;
     private final AgentConfig config;
     private final ConfigCheck atStart;
+    private final boolean lacksKernelWireguard;
 
     /// @param config just loaded from `file`, with the options of `warren agent` applied
-    public RunningSettings(AgentConfig config, Path file) {
+    /// @param tunnelKind `kernel` or `userspace`, whichever the agent has selected
+    public RunningSettings(AgentConfig config, Path file, String tunnelKind) {
+        this.lacksKernelWireguard = config.tunnel() == null && tunnelKind.equals("userspace");
         this.file = file;
         this.config = config;
         this.atStart = ConfigCheck.read(file, false);
@@ -92,7 +95,8 @@ public final class RunningSettings {
     }
 
     private ConfigCheck readAgain() {
-        return ConfigCheck.read(file, false, this::withOptions);
+        ConfigCheck now = ConfigCheck.read(file, false, this::withOptions);
+        return lacksKernelWireguard ? now.withoutKernelWireguard() : now;
     }
 
     /// A value that differed from the file at the start comes from `--interface` or `--port`, and

@@ -49,6 +49,15 @@ public final class TrustMismatches {
                         "move the address if it is on a VPN, or on a bridge that has only virtual ports and no default route");
     }
 
+    /// Reports a trusted subnet that contains this node's own address in the overlay network.
+    public static Diagnosis overlayTrusted(IpAddress address) {
+        return ProblemCode.TRUST_MISMATCH
+                .of("this node trusts the overlay network instead of a LAN")
+                .because("a trusted subnet contains this node's overlay address " + address)
+                .fix(
+                        "replace that subnet with the LAN between the hosts, in agent.conf or with `warren trust`");
+    }
+
     /// Reports the peers on trusted subnets that VXLAN does not reach; null if there are none, or
     /// if this host's firewall is the cause.
     public static @Nullable Diagnosis vxlanBlocked(NetworkMap map, PacketFilter filter) {

@@ -40,6 +40,9 @@ public record ConnectionResolver(
         TargetResolver targets,
         DiagnosticClient client,
         Function<String, ResolverFiles> files) {
+    private static final String REMOVE_HOSTS_ENTRY =
+            "remove that entry (`--add-host`, or `extra_hosts` in Compose), so that DNS resolves the name";
+
     /// What a name leads to for one source.
     ///
     /// @param dnsName the name under which the source's DNS has the destinations; null if the user
@@ -68,9 +71,7 @@ public record ConnectionResolver(
         String wanted = service.name();
         List<Target> found = targets.find(wanted);
         if (found.isEmpty()) {
-            throw service.isLocalhost()
-                    ? TargetResolver.loopback(wanted, source.name()).exception()
-                    : targets.notFound(wanted);
+            return onOtherNetwork(source, service);
         }
         // Between nodes, and without a port, an underlay address is just a name for its node.
         boolean underlay =
@@ -80,6 +81,24 @@ public record ConnectionResolver(
                         "%s is the address of %2$s on its own network, whereas the name %2$s leads through Warren"
                                 .formatted(wanted, found.getFirst().name()))
                 : withNodeName(connections(source, found, service), service);
+    }
+
+    /// For `NAME.NETWORK`, if the source is not on that network.
+    ///
+    /// @throws RefusedException for any other name
+    private Destinations onOtherNetwork(Target source, Service service) throws RefusedException {
+        String wanted = service.name();
+        List<Target> found = DnsQuery.isName(wanted) ? targets.findQualified(wanted) : List.of();
+        List<Connection> isolated =
+                connections(source, found, service).stream()
+                        .filter(it -> it.isolation() != null)
+                        .toList();
+        if (isolated.isEmpty()) {
+            throw service.isLocalhost()
+                    ? TargetResolver.loopback(wanted, source.name()).exception()
+                    : targets.notFound(wanted);
+        }
+        return new Destinations(isolated, null, List.of());
     }
 
     /// The full name of a node is in DNS too, for the containers on the default network.
@@ -114,12 +133,21 @@ public record ConnectionResolver(
                     null,
                     List.of(note, advice.summary(), Remedy.join(advice.remedies())));
         }
-        return map.get().owner(pinned) == null
-                ? Destinations.outside(note)
-                : new Destinations(
-                        connections(source, targets.find(pinned.toString()), service),
-                        null,
-                        List.of(note));
+        IpAddress ipv4 = map.get().ipv4(pinned);
+        if (ipv4 == null || !map.get().cluster().network().prefix().contains(ipv4)) {
+            return Destinations.outside(note);
+        }
+        if (map.get().owner(pinned) == null) {
+            throw RefusalDetail.of(note + ", which no node owns").fix(REMOVE_HOSTS_ENTRY).exception();
+        }
+        List<Target> found = targets.find(pinned.toString());
+        boolean nameless = found.getFirst().name().equals(pinned.toString());
+        return new Destinations(
+                connections(source, found, service),
+                null,
+                nameless
+                        ? List.of(note, "if the address is outdated, " + REMOVE_HOSTS_ENTRY)
+                        : List.of(note));
     }
 
     private @Nullable Destinations inDns(Target source, Service service) {
@@ -193,10 +221,10 @@ public record ConnectionResolver(
         Diagnosis isolated =
                 PathProblems.isolated(
                         from,
-                        titles(own),
+                        targets.networksOf(from),
                         to,
                         names.title(targets.network(address)),
-                        titles(targets.addressesOf(to)),
+                        targets.networksOf(to),
                         own.stream().anyMatch(it -> now.device(it) != null));
         return names.withRules().contains(now.ipv4(address))
                 ? isolated.because(
@@ -232,13 +260,5 @@ public record ConnectionResolver(
         } catch (MalformedJsonException _) {
             return Optional.empty();
         }
-    }
-
-    private List<String> titles(List<IpAddress> addresses) {
-        return addresses.stream()
-                .map(it -> names.title(targets.network(it)))
-                .distinct()
-                .sorted()
-                .toList();
     }
 }

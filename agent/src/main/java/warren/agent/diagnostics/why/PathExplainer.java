@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.agent.names.Names;
 import warren.agent.problem.NameList;
+import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.secret.Eviction;
 import warren.control.Explanation;
@@ -40,7 +42,7 @@ public final class PathExplainer {
         List<WhyReport> parts = new ArrayList<>();
         String from = request.from();
         List<Target> named = from == null ? List.of(targets.node(null)) : targets.find(from);
-        List<Target> sources = from == null ? named : sources(from, named, parts);
+        List<Target> sources = from == null ? named : sources(from, named, request.to(), parts);
         Target first = sources.getFirst();
         String sourceName = from == null ? first.name() : label(from, named);
         Service service = Service.parse(request.to(), targets);
@@ -54,7 +56,7 @@ public final class PathExplainer {
                 return WhyReport.failure(PathProblems.evicted(eviction.name()))
                         .finish(sourceName, service.toString());
             }
-            placed = placements.find(name);
+            placed = placements.find(name, targets.networksOf(first).getFirst());
         }
         List<Target> owners = owners(name, placed, parts);
         try {
@@ -136,12 +138,22 @@ public final class PathExplainer {
                 .orElse(UserText.value(typed));
     }
 
-    private List<Target> sources(String name, List<Target> named, List<WhyReport> notes)
+    private List<Target> sources(String name, List<Target> named, String to, List<WhyReport> notes)
             throws IOException {
         if (!named.isEmpty()) {
             return Replicas.limit(named, Replicas.MAX_SOURCES, name, notes);
         }
-        Placements.Found placed = placements.find(name);
+        if (Service.hasPort(name)) {
+            throw Refusal.of(
+                    "the source " + name + " cannot have a port",
+                    "name the client first, as in `warren why CLIENT SERVER:PORT`");
+        }
+        String network =
+                targets.find(Service.parse(to, targets).name()).stream()
+                        .map(it -> targets.networksOf(it).getFirst())
+                        .findFirst()
+                        .orElse(Names.COMMON_NETWORK);
+        Placements.Found placed = placements.find(name, network);
         if (placed.owners().isEmpty()) {
             throw placed.explain(targets.notFound(name));
         }

@@ -29,17 +29,10 @@ public final class PathProblems {
             List<String> toNetworks,
             boolean fromDevice) {
         ProblemCode code = ProblemCode.NETWORKS_ISOLATED;
-        if (from.isNode()) {
-            return code.of(
-                            "only containers on the isolated network "
-                                    + network
-                                    + " reach "
-                                    + to.name())
-                    .fix(
-                            "test from a container on that network",
-                            "warren why CONTAINER " + ShellText.quote(to.name()));
-        }
-        String own = from.name() + " is on " + networks(fromNetworks);
+        String own =
+                from.isNode()
+                        ? from.name() + " is a node, so it reaches only the default network"
+                        : from.name() + " is on " + networks(fromNetworks);
         if (!Collections.disjoint(fromNetworks, toNetworks)) {
             return code.of(
                             from.name()
@@ -59,7 +52,12 @@ public final class PathProblems {
                         .because(
                                 to.name()
                                         + " is on "
-                                        + networks(to.isNode() ? List.of(network) : toNetworks));
+                                        + networks(toNetworks));
+        if (from.isNode()) {
+            return apart.fix(
+                    "test from a container that shares a network with " + to.name(),
+                    "warren why CONTAINER " + ShellText.quote(to.name()));
+        }
         return fromDevice
                 ? apart.fix(
                         "remove the device on "
@@ -90,15 +88,18 @@ public final class PathProblems {
         if (warning != null) {
             denied = denied.because(warning);
         }
+        String entry = client + portSuffix(ports);
+        String change =
+                rule.entries().isEmpty()
+                        ? "replace the rule (%s) with \"%s\"".formatted(AccessRule.OPTION, entry)
+                        : "add \"%s\" to the rule (%s)".formatted(entry, AccessRule.OPTION);
         return fromNode
                 ? denied.because("a rule cannot name a node, and only `*` admits other nodes")
                         .fix(
                                 "test from the container that is meant to connect",
                                 "warren why CONTAINER "
                                         + ShellText.quote(target + portSuffix(ports)))
-                : denied.fix(
-                        "add \"%s\" to the rule (%s), and recreate %s"
-                                .formatted(client + portSuffix(ports), AccessRule.OPTION, target));
+                : denied.fix(change + ", and recreate " + target);
     }
 
     /// As the user writes a port after a name: ":80", ":53/udp" or nothing.

@@ -64,19 +64,19 @@ public record Placements(
         }
     }
 
-    Found find(String name) throws RefusedException {
+    /// @param network the network to which a container should be connected if it has none
+    Found find(String name, String network) throws RefusedException {
         List<Target> owners = new ArrayList<>();
         List<RefusalDetail> unusable = new ArrayList<>();
         var replies = new ArrayList<>(askAll(name).entrySet());
         replies.sort(Comparator.comparing(it -> state(it.getValue())));
         for (Map.Entry<Target, Placement> each : replies) {
             Placement placement = each.getValue();
-            if (placement.kind() != Placement.Kind.UNKNOWN
-                    || placement.state() == Placement.State.STOPPED) {
+            if (placement.kind() != Placement.Kind.UNKNOWN || placement.state() != null) {
                 List<Target> found = owners(placement, each.getKey());
                 owners.addAll(found);
                 if (found.isEmpty()) {
-                    unusable.add(unusable(name, placement, each.getKey().name()));
+                    unusable.add(unusable(name, placement, each.getKey().name(), network));
                 }
             }
         }
@@ -126,7 +126,7 @@ public record Placements(
         return found;
     }
 
-    static RefusalDetail unusable(String wanted, Placement placement, String node) {
+    static RefusalDetail unusable(String wanted, Placement placement, String node, String network) {
         String name = Objects.requireNonNullElse(placement.name(), wanted);
         String quoted = ShellText.quote(name);
         String owner = Objects.requireNonNullElse(placement.owner(), name);
@@ -164,8 +164,24 @@ public record Placements(
                                     + " on a Warren network, without `network_mode: none`");
             case RUNNING ->
                     unattached.fix(
-                            "connect " + owner + " on " + node,
-                            "docker network connect warren " + ShellText.quote(owner));
+                            "connect %s on %s, or add %s to its `networks` in Compose"
+                                    .formatted(owner, node, network),
+                            "docker network connect %s%s %s"
+                                    .formatted(
+                                            wanted.equals(name) || placement.owner() != null
+                                                    ? ""
+                                                    : "--alias " + ShellText.quote(wanted) + " ",
+                                            ShellText.quote(network),
+                                            ShellText.quote(owner)));
+            case ALIAS_MISSING ->
+                    RefusalDetail.of(name + " runs on " + node + ", but lacks the name " + wanted)
+                            .because(
+                                    "`docker network connect` gives a container the name of its service only with `--alias`")
+                            .fix(
+                                    "list the network under the service's `networks` in Compose, and recreate the service on "
+                                            + node,
+                                    "docker compose up --detach --no-deps --force-recreate "
+                                            + ShellText.quote(wanted));
             case UNKNOWN ->
                     unattached.fix(
                             "check the state and the networks of " + owner + " on " + node,

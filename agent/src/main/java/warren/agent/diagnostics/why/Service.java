@@ -13,7 +13,7 @@ import warren.control.text.NameText;
 
 /// A destination as the user has named it, and the port that the user asks about.
 record Service(String name, Ports ports) {
-    private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+))(:[0-9]+)(/.*)?");
+    private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+))(:[^:/]*)(/.*)?");
 
     private static final Pattern URL =
             Pattern.compile(
@@ -34,13 +34,27 @@ record Service(String name, Ports ports) {
         }
         String protocol =
                 Objects.requireNonNullElse(parts.group(4), "/tcp").toLowerCase(Locale.ROOT);
+        if (!parts.group(3).matches(":[0-9]+")) {
+            throw invalidPort(wanted);
+        }
         try {
             return new Service(
                     Objects.requireNonNullElse(parts.group(1), parts.group(2)),
                     Ports.parse(parts.group(3) + protocol));
         } catch (IllegalArgumentException _) {
-            throw Refusal.of("invalid port in " + wanted, "write NAME:PORT or NAME:PORT/udp");
+            throw invalidPort(wanted);
         }
+    }
+
+    private static RefusedException invalidPort(String wanted) {
+        return Refusal.of(
+                "invalid port in " + wanted,
+                "write NAME:PORT or NAME:PORT/udp, with one number from 1 to 65535");
+    }
+
+    /// Whether the text has the form `NAME:PORT`.
+    static boolean hasPort(String text) {
+        return WITH_PORT.matcher(text).matches();
     }
 
     private static String withoutUrl(Matcher url) {

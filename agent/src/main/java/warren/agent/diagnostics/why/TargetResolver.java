@@ -114,6 +114,17 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         return Stream.concat(Stream.of(ipv4(address)), others).distinct().toList();
     }
 
+    /// The names of the networks that an end is on, in alphabetical order.
+    List<String> networksOf(Target end) {
+        return end.isNode()
+                ? List.of(Names.COMMON_NETWORK)
+                : addressesOf(end).stream()
+                        .map(it -> names.title(network(it)))
+                        .distinct()
+                        .sorted()
+                        .toList();
+    }
+
     ContainerNetwork network(IpAddress address) {
         return map.get().cluster().network().around(ipv4(address));
     }
@@ -155,6 +166,18 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         return replicasAt(addresses, name).stream()
                 .filter(it -> seen.addAll(addressesOf(it)))
                 .toList();
+    }
+
+    /// The containers that a name of the form `NAME.NETWORK` means for the clients on that network.
+    List<Target> findQualified(String wanted) {
+        List<IpAddress> found = new ArrayList<>();
+        for (int dot = wanted.indexOf('.'); dot > 0; dot = wanted.indexOf('.', dot + 1)) {
+            String network = wanted.substring(dot + 1);
+            names.viewOf(List.of()).everywhere(wanted.substring(0, dot)).stream()
+                    .filter(it -> names.title(network(it)).equalsIgnoreCase(network))
+                    .forEach(found::add);
+        }
+        return replicasAt(found, wanted);
     }
 
     private static boolean isCalled(Container container, String name) {

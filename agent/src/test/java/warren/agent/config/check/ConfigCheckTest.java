@@ -76,7 +76,7 @@ final class ConfigCheckTest {
     void listsEveryErrorWhileStatusListsTheFirst() throws IOException {
         Path file = write("x~".repeat(50));
         assertEquals(50, ConfigCheck.read(file, true).report().problems().size());
-        assertEquals(5, new RunningSettings(AgentConfig.standard(), file).findings().size());
+        assertEquals(5, new RunningSettings(AgentConfig.standard(), file, "kernel").findings().size());
     }
 
     @ParameterizedTest
@@ -109,7 +109,7 @@ final class ConfigCheckTest {
     @Test
     void onlyRealChangesArePending() throws IOException {
         Path file = write("serve = 1, 2~relay = 5~proxy = u:old@h~device-port = 51820");
-        var running = new RunningSettings(AgentConfig.load(file).withTunnelPort(7000), file);
+        var running = new RunningSettings(AgentConfig.load(file).withTunnelPort(7000), file, "kernel");
         assertEquals(List.of(), running.findings());
         write("# new~serve = 2, 1~tunnel = auto~port = 8000~proxy = u:new@h~device-port = 51820");
         assertEquals(List.of("relay", "proxy"), running.report().pending());
@@ -125,6 +125,18 @@ final class ConfigCheckTest {
         assertEquals(List.of(), running.report().pending());
         Files.delete(file);
         assertEquals(List.of("device-port", "relay", "proxy", "serve"), running.report().pending());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, userspace, false", "auto, kernel, true", "userspace, userspace, true"})
+    void aRestartOntoMissingKernelWireguardIsNotAdvised(String before, String kind, boolean advised)
+            throws IOException {
+        Path file = write("tunnel = " + before);
+        var running = new RunningSettings(AgentConfig.load(file), file, kind);
+        write("tunnel = kernel");
+
+        assertEquals(advised ? List.of("tunnel") : List.of(), running.report().pending());
+        assertEquals(advised, running.findings().isEmpty());
     }
 
     private SettingsReport check(String text) throws IOException {

@@ -21,9 +21,10 @@ public final class SettingSamples {
                         "serve = 9100",
                         "serve = 5432",
                         "proxy = auto",
+                        "tunnel = kernel",
                         "websocket-url = wss://host-a.example.com");
         try {
-            return ConfigCheck.parse(AgentConfig.FILE.toString(), lines).report().diagnoses();
+            return ConfigCheck.parse(AgentConfig.FILE.toString(), lines).withoutKernelWireguard().report().diagnoses();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -87,6 +87,7 @@ public final class StatusSamples {
                 PathFaults.detour(TunnelHealth.FILTERED, peers, true),
                 new RouteLookup("10.100.0.3", "eth0", "warren0").finding(),
                 TrustMismatches.unusedAddress(IpAddress.parse("10.0.0.1")),
+                TrustMismatches.overlayTrusted(IpAddress.parse("10.100.0.1")),
                 TrustMismatches.blocked("host-b"),
                 VersionReport.unreadable("gossip datagrams", "host-b", "host-b"));
     }

@@ -39,12 +39,13 @@ public class PlacementsTest {
         "PAUSED, docker unpause db",
         "ORPHANED, docker restart db",
         "NETWORKING_OFF, ''",
-        "RUNNING, docker network connect warren db",
+        "RUNNING, docker network connect front db",
+        "ALIAS_MISSING, docker compose up --detach --no-deps --force-recreate db",
         ", docker inspect db"
     })
     void offersOnlyTheCommandsThatFitTheState(Placement.State state, String commands) {
         var refusal =
-                Placements.unusable("db", new Placement(Placement.Kind.OTHER, null, state), "b");
+                Placements.unusable("db", new Placement(Placement.Kind.OTHER, null, state), "b", "front");
 
         assertEquals(
                 commands,
@@ -58,10 +59,19 @@ public class PlacementsTest {
     void namesTheContainerThatAnAliasHasFound() {
         var stopped =
                 new Placement(Placement.Kind.UNKNOWN, null, Placement.State.STOPPED, "shop-db-1");
-        var refusal = Placements.unusable("db", stopped, "b");
+        var refusal = Placements.unusable("db", stopped, "b", "front");
 
         assertEquals("shop-db-1 is stopped on b", refusal.summary());
         assertEquals("docker start shop-db-1", refusal.remedies().getFirst().command());
+    }
+
+    @Test
+    void keepsTheNameOfAServiceWhenItsContainerIsConnected() {
+        var found = new Placement(Placement.Kind.OTHER, null, Placement.State.RUNNING, "shop-db-1");
+
+        assertEquals(
+                "docker network connect --alias db back shop-db-1",
+                Placements.unusable("db", found, "b", "back").remedies().getFirst().command());
     }
 
     @Test
