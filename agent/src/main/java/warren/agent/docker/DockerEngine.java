@@ -164,8 +164,9 @@ public final class DockerEngine implements AutoCloseable, Feature {
         if (now == null) {
             return List.of();
         }
-        return now.watch.isDockerStopped()
-                ? List.of(DockerProblems.stopped())
+        Diagnosis disconnected = now.watch.connectionProblem();
+        return disconnected != null
+                ? List.of(disconnected)
                 : now.watch.discoveryProblems(discovery());
     }
 

@@ -24,6 +24,15 @@ final class DockerProblems {
                 .fix("start Docker", "systemctl start docker");
     }
 
+    static Diagnosis unreachable(IOException failure) {
+        return ProblemCode.DOCKER_DOWN
+                .of("Docker is running, but the agent cannot use its API")
+                .because(Refusal.detail(failure).summary())
+                .because("new Docker containers get no names in DNS")
+                .fix("set `docker-socket` in agent.conf to Docker's socket, and restart the agent")
+                .fix("check on this host whether Docker responds", "docker info");
+    }
+
     static Diagnosis markerMissing(Path marker) {
         return ProblemCode.STATE_MISSING
                 .of(marker + " is missing")

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import warren.control.api.Diagnosis;
 
 /// Keeps Docker's event stream open while Docker runs. Confined to the Docker loop, except for
 /// [#close].
@@ -24,6 +25,9 @@ final class DockerSubscription implements Closeable {
     /// A daemon that still runs this long after its event stream ended is not shutting down:
     /// systemd allows 90 s for a shutdown.
     private static final long SHUTDOWN_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /// Fewer failed attempts are not reported, because they can happen while Docker starts.
+    private static final int REPORTED_FAILURES = 3;
 
     private final DockerApi docker;
     private final Executor background;
@@ -40,6 +44,8 @@ final class DockerSubscription implements Closeable {
     private boolean ended;
     private long endedNanos;
     private String lastFailure = "";
+    private int failedAttempts;
+    private volatile @Nullable IOException lastingFailure;
     private volatile DockerApi.@Nullable Events stream;
     private volatile boolean closed;
     private volatile boolean stopped;
@@ -62,9 +68,13 @@ final class DockerSubscription implements Closeable {
         return connected;
     }
 
-    /// Whether no dockerd was running at the last check. Thread-safe.
-    boolean isDockerStopped() {
-        return stopped;
+    /// Why the event stream is closed; null if it is open, or may open at any moment. Thread-safe.
+    @Nullable Diagnosis problem() {
+        if (stopped) {
+            return DockerProblems.stopped();
+        }
+        IOException failure = lastingFailure;
+        return failure == null ? null : DockerProblems.unreachable(failure);
     }
 
     /// Notes that connecting is safe, because Docker has done something that it does not do while
@@ -86,6 +96,9 @@ final class DockerSubscription implements Closeable {
         }
         Set<String> daemons = docker.daemons();
         stopped = daemons.isEmpty();
+        if (stopped) {
+            forgetFailures();
+        }
         boolean survived =
                 !daemons.isEmpty()
                         && daemons.equals(previous)
@@ -106,8 +119,10 @@ final class DockerSubscription implements Closeable {
                 DockerEvent event = events.next();
                 loop.execute(() -> onEvent.accept(event));
             }
-        } catch (IOException | RuntimeException e) {
-            loop.execute(() -> lost(String.valueOf(e.getMessage())));
+        } catch (IOException e) {
+            loop.execute(() -> lost(e));
+        } catch (RuntimeException e) {
+            loop.execute(() -> lost(new IOException(e.getMessage(), e)));
         }
     }
 
@@ -118,10 +133,20 @@ final class DockerSubscription implements Closeable {
         stopped = false;
         active = false;
         lastFailure = "";
+        forgetFailures();
         onConnect.run();
     }
 
-    private void lost(String reason) {
+    private void forgetFailures() {
+        failedAttempts = 0;
+        lastingFailure = null;
+    }
+
+    private void lost(IOException failure) {
+        String reason = String.valueOf(failure.getMessage());
+        if (!connected && ++failedAttempts >= REPORTED_FAILURES) {
+            lastingFailure = failure;
+        }
         if (!closed && !reason.equals(lastFailure)) {
             LOG.log(
                     connected ? Level.INFO : Level.WARNING,

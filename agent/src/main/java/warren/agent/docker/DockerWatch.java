@@ -110,9 +110,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         post(() -> networksDue = true);
     }
 
-    /// Thread-safe.
-    boolean isDockerStopped() {
-        return subscription.isDockerStopped();
+    /// See [DockerSubscription#problem].
+    @Nullable Diagnosis connectionProblem() {
+        return subscription.problem();
     }
 
     ResolverFiles resolverFiles(String name) {

@@ -2,6 +2,7 @@
 package warren.agent.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -102,6 +103,23 @@ class DockerWatchTest extends PluginTest {
         assertEquals(1, reconciled);
         connect("second");
         assertEquals(2, reconciled);
+    }
+
+    @Test
+    void aDockerThatKeepsRefusingConnectionsIsReported() throws Exception {
+        docker.daemons = Set.of("first");
+        docker.refusesConnections = true;
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertNull(watch.connectionProblem());
+            pass(1);
+            requests.removeFirst().run();
+            pass(0);
+        }
+        assertEquals("cannot connect", watch.connectionProblem().evidence().getFirst());
+
+        docker.refusesConnections = false;
+        connect("first");
+        assertNull(watch.connectionProblem());
     }
 
     @Test

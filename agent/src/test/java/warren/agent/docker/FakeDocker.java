@@ -26,6 +26,7 @@ final class FakeDocker implements DockerApi {
     final List<String> started = new ArrayList<>();
     Set<String> daemons = Set.of();
     boolean describeFails;
+    boolean refusesConnections;
 
     /// Released whenever the reader has handled everything and waits for an event.
     final Semaphore idle = new Semaphore(0);
@@ -39,7 +40,10 @@ final class FakeDocker implements DockerApi {
     }
 
     @Override
-    public Events events() {
+    public Events events() throws IOException {
+        if (refusesConnections) {
+            throw new IOException("cannot connect");
+        }
         return new Events() {
             @Override
             public DockerEvent next() throws IOException {
