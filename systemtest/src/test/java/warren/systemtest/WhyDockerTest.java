@@ -210,6 +210,27 @@ final class WhyDockerTest {
                 });
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "vpn, nft 'table inet kill { chain out { type filter hook output priority 0; ip daddr ADDRESS drop; }; }'",
+        "routed, ip route add blackhole ADDRESS"
+    })
+    void aClientThatStopsItsOwnPacketsIsBlamed(String client, String fault) {
+        run(cluster.onA, client, "back", SERVER);
+        awaitOutput(client + " reaches db:80", client, "db:80");
+        cluster.onA
+                .machine()
+                .sh(
+                        "nsenter --net=%s %s"
+                                .formatted(
+                                        cluster.onA.inspect(client, "{{.NetworkSettings.SandboxKey}}"),
+                                        fault.replace("ADDRESS", cluster.onB.address("db", "back"))));
+
+        for (String to : List.of("db", "db:80")) {
+            awaitOutput("the routes inside " + client + " stop its packets", client, to);
+        }
+    }
+
     @Test
     void brokenDnsFailsAConnectionByName() {
         withRule(

@@ -162,7 +162,9 @@ public interface Host extends InstantSource {
 
     /// Sends an empty datagram that starts a new flow, so that firewalls on the path evaluate their
     /// rules again.
-    void sendNewFlow(IpAddress address);
+    ///
+    /// @return the kernel's error if a local route or firewall rule stops the datagram, or else null
+    @Nullable String sendNewFlow(IpAddress address);
 
     /// Opens a UDP socket for path probes on all addresses, and starts to receive.
     ProbeSocket openProbes(ProbeSocket.Receiver receiver) throws IOException;

@@ -228,12 +228,13 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public void sendNewFlow(IpAddress address) {
+    public @Nullable String sendNewFlow(IpAddress address) {
         InetSocketAddress to = new InetSocketAddress(address.toInetAddress(), TRACEROUTE_PORT);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.send(new DatagramPacket(new byte[0], 0, to));
+            return null;
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "datagram not sent to={0} reason={1}", address, e.getMessage());
+            return String.valueOf(e.getMessage());
         }
     }
 

@@ -364,7 +364,9 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public void sendNewFlow(IpAddress to) {}
+    public String sendNewFlow(IpAddress to) {
+        return null;
+    }
 
     @Override
     public ProbeSocket openProbes(ProbeSocket.Receiver receiver) {

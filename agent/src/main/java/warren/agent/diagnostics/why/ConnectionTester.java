@@ -12,6 +12,7 @@ import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.host.Host;
 import warren.cluster.node.Member;
 import warren.control.api.Attempt;
+import warren.control.api.Diagnosis;
 
 /// Sends test packets from the network namespace of a connection's source. Sends no data.
 /// Thread-safe; blocks until a reply or a timeout.
@@ -46,7 +47,7 @@ record ConnectionTester(
 
     private Reply ping(Duration timeout) {
         // Conntrack treats all pings of one agent as one flow, and so do the forwarding counters.
-        host.sendNewFlow(connection.address());
+        String _ = host.sendNewFlow(connection.address());
         long start = host.nanoTime();
         return answered("a ping", host.ping(connection.address(), PINGS, 1, 0, timeout) > 0, start);
     }
@@ -92,6 +93,22 @@ record ConnectionTester(
                                 result,
                                 Attempt.timeText(time.toNanos() / 1000)),
                 time);
+    }
+
+    /// Null unless the source is a container whose own routes or firewall stop its packets.
+    @Nullable Diagnosis blockedAtSource() {
+        if (sender == null) {
+            return null;
+        }
+        try {
+            return host.inside(
+                            sender,
+                            () -> Optional.ofNullable(host.sendNewFlow(connection.address())))
+                    .map(error -> PathProblems.blockedAtSource(connection, error, sender.netns()))
+                    .orElse(null);
+        } catch (IOException _) {
+            return null; // the source has just stopped
+        }
     }
 
     /// See [Host#passingSize].

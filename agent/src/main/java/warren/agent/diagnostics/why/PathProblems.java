@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why;
 
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
@@ -231,6 +232,21 @@ public final class PathProblems {
                         FirewallText.firewalld(firewalld.toString()));
     }
 
+    /// @param netns the network namespace of the source
+    static Diagnosis blockedAtSource(Connection connection, String error, Path netns) {
+        Target from = connection.from();
+        String enter = "nsenter --net=" + ShellText.quote(netns.toString());
+        return ProblemCode.CONTAINER_FIREWALL
+                .of("the firewall or the routes inside " + from.name() + " stop its packets")
+                .because("sending to " + connection.address() + " fails with \"" + error + "\"")
+                .fix(
+                        "if %s runs a VPN client, exempt the overlay network from the VPN and its kill switch"
+                                .formatted(from.name()))
+                .fix(
+                        "look for the rule or the route on " + from.nodeName(),
+                        enter + " sh -c 'nft list ruleset; ip route show table all'");
+    }
+
     static Diagnosis blackHole(String peer, int size, boolean agentRuns) {
         Diagnosis lost =
                 ProblemCode.MTU_BLACK_HOLE
@@ -298,12 +314,11 @@ public final class PathProblems {
 
     static Diagnosis unexplained(Connection connection) {
         Target to = connection.to();
-        String silence =
-                to.isNode()
-                        ? " does not answer at " + connection.address()
-                        : " answers only its own node";
         return ProblemCode.CONTAINER_UNREACHABLE
-                .of(to.name() + silence + ", and the cause is unknown")
+                .of(
+                        "%s gets no reply from %s, and the cause is unknown"
+                                .formatted(connection.from().name(), to.name()))
+                .because("the checks on the nodes at both ends have found no fault")
                 .fix(
                         "check the firewall and the routes of both %s and %s"
                                 .formatted(to.name(), connection.from().name()));

@@ -182,6 +182,16 @@ record PathState(
                                         || !ProblemCode.FIREWALL_DROPS_NDP.matches(it));
     }
 
+    /// Whether both nodes have checked their ends, and found nothing that stops the connection.
+    boolean isInOrder() {
+        return connected && silence == null && unasked == null && faults.isEmpty();
+    }
+
+    PathState withFault(@Nullable Diagnosis fault) {
+        List<Diagnosis> all = Stream.concat(faults.stream(), Stream.ofNullable(fault)).toList();
+        return new PathState(silence, connected, unasked, all, others, unrelated, checks);
+    }
+
     boolean blamesTimeouts() {
         return faults.stream().anyMatch(PathState::isFromTimeout);
     }

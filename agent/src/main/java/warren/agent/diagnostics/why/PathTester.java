@@ -160,6 +160,9 @@ public record PathTester(
         boolean pings = await(ping);
         // Both nodes have now counted any dropped packets.
         PathState path = inspect(connection);
+        if (!pings && !reply.isFromDestination() && path.isInOrder()) {
+            path = path.withFault(tester.blockedAtSource());
+        }
         return new Facts(reply, completed(first.port, connection, path), path, pings);
     }
 

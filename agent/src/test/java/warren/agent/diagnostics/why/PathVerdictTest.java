@@ -129,7 +129,7 @@ class PathVerdictTest {
     wg0 | | down | direct | true | container-down | on b, container web
     wg0 | | | vxlan | true | container-missing | b has no container
     wg0 | | up | vxlan | true | vxlan-blocked | container traffic uses VXLAN
-    wg0 | DUPLICATE_NAME | up | direct | true | container-unreachable | web answers only its own node
+    wg0 | DUPLICATE_NAME | up | direct | true | container-unreachable | a gets no reply from web
     wg0 | | up | direct | false | mtu-black-hole | small packets pass
     """)
     void namesOneCause(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why;
 
+import java.nio.file.Path;
 import java.util.List;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Ports;
@@ -48,6 +49,8 @@ public final class WhySamples {
                                 null),
                         "0.0.0.0",
                         Reply.Kind.TIMED_OUT),
+                PathProblems.blockedAtSource(
+                        connection, "Operation not permitted", Path.of("/run/netns/web")),
                 PathProblems.blackHole("host-b", 1420, true),
                 PathProblems.tooNarrowForIpv6("host-b"),
                 PathProblems.missing(db),
