@@ -157,8 +157,7 @@ final class WhyDockerTest {
         run(cluster.onB, "on-host", "host", "exec sleep 3000");
         run(cluster.onB, "plain", "none", "exec sleep 3000");
 
-        awaitOutput(
-                "b and proxy share no network", "on-host", "proxy:80");
+        awaitOutput("b and proxy share no network", "on-host", "proxy:80");
         awaitOutput("on-host cannot resolve the name proxy", "on-host", "proxy:80");
         awaitOutput("plain runs on b, but is on no Warren network", "proxy", "plain:80");
     }
@@ -223,8 +222,10 @@ final class WhyDockerTest {
                 .sh(
                         "nsenter --net=%s %s"
                                 .formatted(
-                                        cluster.onA.inspect(client, "{{.NetworkSettings.SandboxKey}}"),
-                                        fault.replace("ADDRESS", cluster.onB.address("db", "back"))));
+                                        cluster.onA.inspect(
+                                                client, "{{.NetworkSettings.SandboxKey}}"),
+                                        fault.replace(
+                                                "ADDRESS", cluster.onB.address("db", "back"))));
 
         for (String to : List.of("db", "db:80")) {
             awaitOutput("the routes inside " + client + " stop its packets", client, to);

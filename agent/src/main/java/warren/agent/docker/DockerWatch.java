@@ -125,7 +125,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     }
 
     DockerPlacements placements() {
-        return new DockerPlacements(docker, () -> running, () -> warrenKeys, subscription::isConnected);
+        return new DockerPlacements(
+                docker, () -> running, () -> warrenKeys, subscription::isConnected);
     }
 
     /// Reports containers that run without their access rule: the rule was given as a label, an

@@ -35,7 +35,10 @@ record RunningContainer(DockerContainer container, String ownerId, DockerContain
 
     Placement placement() {
         return new Placement(
-                kind(), kind() == Placement.Kind.SIDECAR ? owner.name() : null, state(), container.name());
+                kind(),
+                kind() == Placement.Kind.SIDECAR ? owner.name() : null,
+                state(),
+                container.name());
     }
 
     private Placement.State state() {

@@ -85,7 +85,9 @@ class DockerPlacementsTest {
     void findsARestartingServiceAlthoughDockerDelaysItsInspection() {
         docker.containers(
                 container("shop-db-1", "restarting", "back")
-                        .replace("{\"Id\"", "{\"Labels\":{\"com.docker.compose.service\":\"db\"},\"Id\""));
+                        .replace(
+                                "{\"Id\"",
+                                "{\"Labels\":{\"com.docker.compose.service\":\"db\"},\"Id\""));
         docker.answers.put("/containers/shop-db-1/json", "");
 
         assertEquals(Placement.State.RESTARTING, placements.find("db").state());

@@ -28,7 +28,8 @@ public final class DockerSamples {
                         List.of(
                                 DockerProblems.stopped(),
                                 DockerProblems.unreachable(
-                                        new IOException("cannot connect to Docker at /run/dokcer.sock")),
+                                        new IOException(
+                                                "cannot connect to Docker at /run/dokcer.sock")),
                                 DockerProblems.markerMissing(Path.of("/var/lib/warren/docker")),
                                 DockerProblems.ruleLost("db"),
                                 DockerProblems.ruleInLabel("db", "back"),

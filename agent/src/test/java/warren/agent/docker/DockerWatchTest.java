@@ -266,11 +266,17 @@ class DockerWatchTest extends PluginTest {
         requests.forEach(Runnable::run);
         pass(0);
         assertEquals(new Placement(Kind.OTHER, null, State.RUNNING, "web-1"), placement("web-1"));
-        assertEquals(new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "log-1"), placement("log-1"));
-        assertEquals(new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "nested-1"), placement("nested-1"));
-        assertEquals(new Placement(Kind.HOST, null, State.RUNNING, "proxy-1"), placement("proxy-1"));
-        assertEquals(new Placement(Kind.HOST, null, State.RUNNING, "helper-1"), placement("helper-1"));
-        assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED, "orphan-1"), placement("orphan-1"));
+        assertEquals(
+                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "log-1"), placement("log-1"));
+        assertEquals(
+                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "nested-1"),
+                placement("nested-1"));
+        assertEquals(
+                new Placement(Kind.HOST, null, State.RUNNING, "proxy-1"), placement("proxy-1"));
+        assertEquals(
+                new Placement(Kind.HOST, null, State.RUNNING, "helper-1"), placement("helper-1"));
+        assertEquals(
+                new Placement(Kind.OTHER, null, State.ORPHANED, "orphan-1"), placement("orphan-1"));
         emit("die", "web", "");
         assertEquals(Placement.NONE, placement("web-1"));
         assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED, "log-1"), placement("log-1"));

@@ -103,7 +103,8 @@ class WhyAdviceTest {
     @Test
     void saysThatThePortBelongsToTheDestination() {
         var swapped = new WhyRequest("db:5432", "web");
-        var refused = assertThrows(RefusedException.class, () -> b.daemon().call(Routes.WHY, swapped));
+        var refused =
+                assertThrows(RefusedException.class, () -> b.daemon().call(Routes.WHY, swapped));
 
         assertEquals("the source db:5432 cannot have a port", refused.problem().error());
     }

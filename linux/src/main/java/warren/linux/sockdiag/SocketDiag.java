@@ -31,7 +31,8 @@ public final class SocketDiag {
     /// @param link the index of the interface that `SO_BINDTODEVICE` has selected; 0 for any
     /// @param ipv6Only whether the socket has the option `IPV6_V6ONLY`
     /// @param queueFull whether TCP drops new connections until the server calls `accept`
-    public record Entry(IpAddress address, int port, int link, boolean ipv6Only, boolean queueFull) {}
+    public record Entry(
+            IpAddress address, int port, int link, boolean ipv6Only, boolean queueFull) {}
 
     /// Lists the sockets of both address families.
     ///

@@ -42,7 +42,8 @@ record InvalidSettings(ParsedFile file) {
                 line,
                 at(line, "requires WireGuard in the kernel")
                         .because("this kernel had no WireGuard when the agent started")
-                        .fix("set `tunnel = auto`, which uses the kernel's WireGuard if there is one"));
+                        .fix(
+                                "set `tunnel = auto`, which uses the kernel's WireGuard if there is one"));
     }
 
     private LineProblem describe(PortTable.Collision collision) {

@@ -138,7 +138,9 @@ public record ConnectionResolver(
             return Destinations.outside(note);
         }
         if (map.get().owner(pinned) == null) {
-            throw RefusalDetail.of(note + ", which no node owns").fix(REMOVE_HOSTS_ENTRY).exception();
+            throw RefusalDetail.of(note + ", which no node owns")
+                    .fix(REMOVE_HOSTS_ENTRY)
+                    .exception();
         }
         List<Target> found = targets.find(pinned.toString());
         boolean nameless = found.getFirst().name().equals(pinned.toString());

@@ -50,10 +50,7 @@ public final class PathProblems {
         Diagnosis apart =
                 code.of(from.name() + " and " + to.name() + " share no network")
                         .because(own)
-                        .because(
-                                to.name()
-                                        + " is on "
-                                        + networks(toNetworks));
+                        .because(to.name() + " is on " + networks(toNetworks));
         if (from.isNode()) {
             return apart.fix(
                     "test from a container that shares a network with " + to.name(),

@@ -76,7 +76,8 @@ final class ConfigCheckTest {
     void listsEveryErrorWhileStatusListsTheFirst() throws IOException {
         Path file = write("x~".repeat(50));
         assertEquals(50, ConfigCheck.read(file, true).report().problems().size());
-        assertEquals(5, new RunningSettings(AgentConfig.standard(), file, "kernel").findings().size());
+        assertEquals(
+                5, new RunningSettings(AgentConfig.standard(), file, "kernel").findings().size());
     }
 
     @ParameterizedTest
@@ -109,7 +110,8 @@ final class ConfigCheckTest {
     @Test
     void onlyRealChangesArePending() throws IOException {
         Path file = write("serve = 1, 2~relay = 5~proxy = u:old@h~device-port = 51820");
-        var running = new RunningSettings(AgentConfig.load(file).withTunnelPort(7000), file, "kernel");
+        var running =
+                new RunningSettings(AgentConfig.load(file).withTunnelPort(7000), file, "kernel");
         assertEquals(List.of(), running.findings());
         write("# new~serve = 2, 1~tunnel = auto~port = 8000~proxy = u:new@h~device-port = 51820");
         assertEquals(List.of("relay", "proxy"), running.report().pending());

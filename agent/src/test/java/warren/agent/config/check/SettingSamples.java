@@ -24,7 +24,10 @@ public final class SettingSamples {
                         "tunnel = kernel",
                         "websocket-url = wss://host-a.example.com");
         try {
-            return ConfigCheck.parse(AgentConfig.FILE.toString(), lines).withoutKernelWireguard().report().diagnoses();
+            return ConfigCheck.parse(AgentConfig.FILE.toString(), lines)
+                    .withoutKernelWireguard()
+                    .report()
+                    .diagnoses();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -45,7 +45,8 @@ public class PlacementsTest {
     })
     void offersOnlyTheCommandsThatFitTheState(Placement.State state, String commands) {
         var refusal =
-                Placements.unusable("db", new Placement(Placement.Kind.OTHER, null, state), "b", "front");
+                Placements.unusable(
+                        "db", new Placement(Placement.Kind.OTHER, null, state), "b", "front");
 
         assertEquals(
                 commands,
