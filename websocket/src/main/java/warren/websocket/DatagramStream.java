@@ -149,6 +149,7 @@ final class DatagramStream implements Closeable {
         try {
             received += length;
             boolean valid = window.acknowledge(peerReceived, nowNanos);
+            queue.setRoundTrip(window.roundTripNanos());
             if ((idle && length > 0) || canSend()) {
                 due.signal();
             }

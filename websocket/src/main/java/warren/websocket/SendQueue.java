@@ -53,6 +53,14 @@ final class SendQueue {
     /// one full message.
     private final int[] lead = new int[classes.size()];
 
+    private long roundTripNanos;
+
+    /// No packet expires in less than one round trip, because a full window takes that long to
+    /// open. On a slow path, the end of every burst would otherwise be lost.
+    void setRoundTrip(long nanos) {
+        roundTripNanos = nanos;
+    }
+
     boolean isEmpty() {
         return control.isEmpty() && small.isEmpty() && bulk.isEmpty();
     }
@@ -81,12 +89,15 @@ final class SendQueue {
         dropOld(bulk, 0, nowNanos);
     }
 
-    private static void dropOld(ArrayDeque<Packet> queue, int spared, long nowNanos) {
+    private void dropOld(ArrayDeque<Packet> queue, int spared, long nowNanos) {
         while (!queue.isEmpty()
-                && nowNanos - queue.element().queuedNanos
-                        > (queue.size() > spared ? MAX_AGE_NANOS : MAX_URGENT_AGE_NANOS)) {
+                && nowNanos - queue.element().queuedNanos > maxAgeNanos(queue.size() <= spared)) {
             boolean _ = FREE.offer(queue.remove());
         }
+    }
+
+    private long maxAgeNanos(boolean urgent) {
+        return Math.max(urgent ? MAX_URGENT_AGE_NANOS : MAX_AGE_NANOS, roundTripNanos);
     }
 
     /// Moves datagrams to a message until `room` is used up or the message is full.

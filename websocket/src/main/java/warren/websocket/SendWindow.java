@@ -17,6 +17,9 @@ final class SendWindow {
     /// target lets the window grow quickly on paths with a long RTT too.
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
+    /// So few outstanding bytes cause no queue that matters, even on a slow link.
+    private static final int NEARLY_IDLE = MIN / 4;
+
     private int size = 2 * MIN;
     private int sent;
     private int acknowledged;
@@ -27,6 +30,7 @@ final class SendWindow {
     private boolean sampling;
     private int sampleEnd;
     private int sampleBytes;
+    private boolean sampleUnqueued;
     private long sampleNanos;
 
     /// How many more bytes may be sent; negative if the window has shrunk.
@@ -43,6 +47,7 @@ final class SendWindow {
             sampling = true;
             sampleEnd = sent;
             sampleBytes = 0;
+            sampleUnqueued = sent - acknowledged <= NEARLY_IDLE;
             sampleNanos = nowNanos;
         }
         sampleBytes = Math.max(sampleBytes, sent - acknowledged);
@@ -66,7 +71,8 @@ final class SendWindow {
     }
 
     private void adapt(long roundTripNanos) {
-        shortestNanos = Math.min(shortestNanos, roundTripNanos);
+        // Without a queue of its own, a longer round trip means that the path has become slower.
+        shortestNanos = sampleUnqueued ? roundTripNanos : Math.min(shortestNanos, roundTripNanos);
         long limitNanos = shortestNanos + Math.max(DELAY_NANOS, shortestNanos / 2);
         long target = sampleBytes * limitNanos / roundTripNanos;
         if (roundTripNanos <= limitNanos) {
@@ -76,6 +82,11 @@ final class SendWindow {
         } else { // the delay persists at the smallest window, so the path's RTT has increased
             shortestNanos += (roundTripNanos - shortestNanos) / 8;
         }
+    }
+
+    /// The RTT without queueing delay; 0 before the first measurement.
+    long roundTripNanos() {
+        return shortestNanos == Long.MAX_VALUE ? 0 : shortestNanos;
     }
 
     /// For how long nothing has been acknowledged although bytes are outstanding.

@@ -49,6 +49,14 @@ final class SendQueueTest {
     }
 
     @Test
+    void onASlowPathABurstWaitsForTheWindow() {
+        queue.setRoundTrip(1100 * MILLI);
+        add(Datagrams.TRANSPORT, 1312, 0, 0);
+        add(Datagrams.TRANSPORT, 1312, 1, 200 * MILLI);
+        assertEquals(List.of(1), drain(1200 * MILLI));
+    }
+
+    @Test
     void aFullQueueKeepsTheNewest() {
         IntStream.range(0, SendQueue.CAPACITY + 5)
                 .forEach(i -> add(Datagrams.TRANSPORT, 1312, i, 0));

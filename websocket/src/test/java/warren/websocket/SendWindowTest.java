@@ -47,6 +47,22 @@ final class SendWindowTest {
     }
 
     @Test
+    void growsAgainAfterThePathHasBecomeSlower() {
+        window.sent(200, 0);
+        assertTrue(window.acknowledge(200, MILLI));
+        int total = 200;
+        long now = MILLI;
+        for (int round = 0; round < 10; round++) {
+            int bytes = round < 2 ? 200 : window.room(); // gossip, and then a transfer
+            window.sent(bytes, now);
+            total += bytes;
+            now += 1100 * MILLI;
+            assertTrue(window.acknowledge(total, now));
+        }
+        assertTrue(window.room() > 20 * SendWindow.MIN, window.room() + " bytes");
+    }
+
+    @Test
     void rejectsImpossibleAcknowledgements() {
         window.sent(100, 0);
         assertFalse(window.acknowledge(101, 1));
