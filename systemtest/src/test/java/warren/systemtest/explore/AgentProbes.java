@@ -14,6 +14,7 @@ import warren.control.ControlClient;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
 import warren.control.api.AgentClient;
+import warren.control.api.Diagnosis;
 import warren.control.api.Routes;
 import warren.control.api.WhyDetail;
 import warren.lab.LabException;
@@ -71,8 +72,10 @@ final class AgentProbes implements Probes {
         Path socket = testbed.site(node).machine().file(ControlClient.SOCKET.toString());
         try {
             WhyDetail why = new AgentClient(socket).call(Routes.WHY, request);
-            return new Answer(
-                    why.explanation().good(), why.attempts(), why.explanation().verdict());
+            // The verdict names only the cause of the first failed row.
+            List<String> otherCauses = why.causeList().stream().skip(1).map(Diagnosis::line).toList();
+            String text = why.explanation().verdict() + (otherCauses.isEmpty() ? "" : " " + otherCauses);
+            return new Answer(why.explanation().good(), why.attempts(), text);
         } catch (RefusedException e) {
             return new Answer(false, List.of(), "refused: " + e.getMessage());
         } catch (IOException e) {

@@ -139,10 +139,11 @@ final class Application implements AutoCloseable {
         }
     }
 
-    /// Tries a transfer to any port, and waits only briefly for the handshake.
+    /// Tries an upload and a download at any port, because a filter can stop large packets in one
+    /// direction only. Waits only briefly for the handshake.
     Observation probe(Application target, Port port) {
         try (Socket socket = connect(target, port, PROBE_MILLIS)) {
-            return transfers(socket, target) ? Observation.TRANSFERRED : Observation.STALLED;
+            return transfers(socket, target) && downloads(socket) ? Observation.TRANSFERRED : Observation.STALLED;
         } catch (ConnectException _) {
             return Observation.REFUSED;
         } catch (IOException _) {
@@ -155,6 +156,15 @@ final class Application implements AutoCloseable {
             socket.getOutputStream().write(PAYLOAD);
             return Arrays.equals(
                     target.receipt(), socket.getInputStream().readNBytes(target.receipt().length));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static boolean downloads(Socket socket) {
+        try {
+            socket.getOutputStream().write(FILLER);
+            return Arrays.equals(PAYLOAD, socket.getInputStream().readNBytes(PAYLOAD.length));
         } catch (IOException _) {
             return false;
         }
@@ -233,10 +243,14 @@ final class Application implements AutoCloseable {
     private void serve(Socket client) {
         try (client) {
             client.setSoLinger(true, 0);
+            client.setSendBufferSize(2 * PAYLOAD.length); // a write has no timeout
             client.setSoTimeout(timeout(TIMEOUT_MILLIS, TRANSFER_ROUND_TRIPS));
             if (Arrays.equals(PAYLOAD, client.getInputStream().readNBytes(PAYLOAD.length))) {
                 client.getOutputStream().write(receipt());
-                client.getInputStream().read(); // until the client resets the connection
+                // Each further byte requests a download, until the client resets the connection.
+                while (client.getInputStream().read() >= 0) {
+                    client.getOutputStream().write(PAYLOAD);
+                }
             }
         } catch (IOException _) {
             // The client judges the transfer.

@@ -41,6 +41,19 @@ final class ApplicationTest {
         }
     }
 
+    @Test
+    void aProbeNoticesABlackHoleForResponses() {
+        try (Lan lan = new Lan();
+                Application client = start(lan, "client", 1);
+                Application server = start(lan, "server", 2)) {
+            lan.bridge()
+                    .sh(
+                            "nft 'table bridge narrow { chain forward { type filter hook forward priority 0; ip daddr 10.9.0.1 meta length > 1000 drop; }; }'");
+            assertTrue(client.transfersTo(server));
+            assertEquals(Observation.STALLED, client.probe(server, Port.OPEN));
+        }
+    }
+
     private static Application start(Lan lan, String name, int host) {
         return new Application(
                 name,
