@@ -193,7 +193,13 @@ record PathState(
     }
 
     boolean blamesTimeouts() {
-        return faults.stream().anyMatch(PathState::isFromTimeout);
+        return hasFailedTunnel() || faults.stream().anyMatch(PathState::isFromTimeout);
+    }
+
+    /// An older agent then names any problem that could explain the failure, even a firewall that
+    /// drops only a few packets.
+    private boolean hasFailedTunnel() {
+        return checks.stream().anyMatch(it -> it.isBad() && it.about().equals("tunnel"));
     }
 
     /// Removes what an older agent has inferred from timeouts.
@@ -204,7 +210,7 @@ record PathState(
                 silence,
                 connected,
                 untested,
-                faults.stream().filter(it -> !isFromTimeout(it)).toList(),
+                faults.stream().filter(it -> !hasFailedTunnel() && !isFromTimeout(it)).toList(),
                 others.stream().filter(it -> !isFromTimeout(it)).toList(),
                 unrelated,
                 checks.stream().filter(it -> !it.isBad()).toList());

@@ -40,7 +40,7 @@ record RemoteSource(
                     source,
                     service,
                     name + " runs an older version of Warren",
-                    it -> askOlder(node, it));
+                    it -> predictFromOlder(node, it));
         }
         Response response = request(node, source, service.toString());
         WhyDetail detail = response.detail;
@@ -58,34 +58,43 @@ record RemoteSource(
         return WhyReport.of(detail).foundBy(name);
     }
 
+    /// An older agent has fixed timeouts, so it can report a failure on a busy host or a slow path.
+    /// Such a report needs a confirmation, unless the destination's node is silent here too.
+    private PathState predictFromOlder(Member older, Connection connection) throws IOException {
+        PathState path = askOlder(older, connection);
+        Member destination = connection.to().node();
+        if (path.fault() == null
+                || (destination != null
+                        && !client.echoes(destination, 0, DiagnosticClient.PING_TIMEOUT))) {
+            return path;
+        }
+        if (roundTrip(older, destination).compareTo(OLDER_LIMIT) < 0) {
+            return askOlder(older, connection);
+        }
+        return path.blamesTimeouts() ? retest(path, older, destination) : path;
+    }
+
     /// An older agent checks only the path between two addresses.
     private PathState askOlder(Member older, Connection connection) throws IOException {
         String to =
                 Objects.toString(
                         connection.to().address(), targets.nodeId(connection.to()).toString());
         Response response = request(older, connection.from(), to);
-        if (response.detail == null) {
-            return response.path;
-        }
-        PathState path = PathState.fromOlder(older.record().name(), response.detail);
-        return path.blamesTimeouts() && mayBeSlow(older, connection.to().node())
-                ? retest(path, older, connection.to().node())
-                : path;
+        return response.detail == null
+                ? response.path
+                : PathState.fromOlder(older.record().name(), response.detail);
     }
 
     /// Estimates the round trip between two nodes from this node's round trips to both.
     ///
     /// @param destination null for this node
-    private boolean mayBeSlow(Member older, @Nullable Member destination) {
+    private Duration roundTrip(Member older, @Nullable Member destination) {
         if (destination == null) {
-            return client.roundTrip(older).compareTo(OLDER_LIMIT) >= 0;
+            return client.roundTrip(older);
         }
-        return !destination.id().equals(older.id())
-                && client.echoes(destination, 0, DiagnosticClient.PING_TIMEOUT)
-                && client.roundTrip(older)
-                                .plus(client.roundTrip(destination))
-                                .compareTo(OLDER_LIMIT)
-                        >= 0;
+        return destination.id().equals(older.id())
+                ? Duration.ZERO
+                : client.roundTrip(older).plus(client.roundTrip(destination));
     }
 
     /// Lets the destination's node test the tunnel, with timeouts that follow the round trip.

@@ -28,26 +28,7 @@ class OlderSourceTest {
     })
     void aPathThatPassesSomePacketsStillPassesAHandshake(
             String code, boolean listens, Attempt.Outcome expected) {
-        var explanation =
-                new Explanation(
-                        false,
-                        LOST,
-                        List.of(new Step("a", "tunnel", Step.State.BAD, LOST + "; try again")),
-                        code == null
-                                ? List.of()
-                                : List.of(new Finding(code, "cause", "remedy", null, null)));
-        PathState path =
-                PathState.fromOlder(
-                        "a",
-                        new WhyDetail(
-                                explanation,
-                                null,
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                null,
-                                null));
+        PathState path = reported(code, "tunnel");
         Connection connection = PathVerdictTest.connection(null);
         var port =
                 new PortChecks.State(
@@ -63,5 +44,44 @@ class OlderSourceTest {
                 PathVerdict.predicted(connection, Reply.notTried("a is older"), port, path);
 
         assertEquals(expected, verdict.decide().outcome());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "udp-blocked, tunnel, true",
+        "firewall-drops-tunnel, tunnel, true",
+        "websocket-unreachable, tunnel, true",
+        "container-unreachable, container, true",
+        "firewall-drops-forwarding, container, false",
+        "container-down, container, false"
+    })
+    void aWorkingTunnelDisprovesEveryCauseOfATimeout(
+            String code, String failedStep, boolean disproved) {
+        PathState path = reported(code, failedStep);
+
+        assertEquals(disproved, path.blamesTimeouts());
+        assertEquals(disproved, path.withoutTimeouts(null).faults().isEmpty());
+    }
+
+    private static PathState reported(String code, String failedStep) {
+        var explanation =
+                new Explanation(
+                        false,
+                        LOST,
+                        List.of(new Step("a", failedStep, Step.State.BAD, LOST + "; try again")),
+                        code == null
+                                ? List.of()
+                                : List.of(new Finding(code, "cause", "remedy", null, null)));
+        return PathState.fromOlder(
+                        "a",
+                        new WhyDetail(
+                                explanation,
+                                null,
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                null,
+                                null));
     }
 }
