@@ -228,7 +228,7 @@ final class WhyDockerTest {
                                                 "ADDRESS", cluster.onB.address("db", "back"))));
 
         for (String to : List.of("db", "db:80")) {
-            awaitOutput("the routes inside " + client + " stop its packets", client, to);
+            awaitOutput("the routes inside " + client + " stop packets to db", client, to);
         }
     }
 

@@ -181,7 +181,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
     }
 
     /// Describes a Docker container on this node that Warren's DNS does not know by this name.
-    /// Blocks for requests to Docker unless that container runs.
+    /// Blocks for requests to Docker unless a running container has exactly this name.
     public Placement placement(String containerName) {
         Driver now = driver;
         return now == null ? Placement.NONE : now.watch.placements().find(containerName);

@@ -109,7 +109,7 @@ final class DockerFields extends TokenFilter {
     private DockerFields() {}
 
     private static boolean isUsedLabel(String name) {
-        return name.equals(DockerLabels.SERVICE) || WARREN_LABEL.matcher(name).lookingAt();
+        return DockerLabels.KNOWN.contains(name) || WARREN_LABEL.matcher(name).lookingAt();
     }
 
     @Override

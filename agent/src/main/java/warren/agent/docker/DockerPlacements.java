@@ -4,11 +4,13 @@ package warren.agent.docker;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.control.api.Placement;
 import warren.control.text.NameText;
@@ -27,38 +29,42 @@ record DockerPlacements(
     /// Limits the requests that a misspelt name causes. Docker lists the newest containers first.
     private static final int MAX_INSPECTED = 32;
 
-    /// See [DockerEngine#placement].
+    /// See [DockerEngine#placement]. A running container that matches only by its service or by an
+    /// alias on another network comes last, because it may belong to an unrelated project.
     Placement find(String name) {
         Predicate<String> isWanted =
                 it -> NameText.spellings(name).stream().anyMatch(it::equalsIgnoreCase);
-        Set<String> keys = warrenKeys.get();
-        List<RunningContainer> named =
+        List<Placement> found =
                 running.get().stream()
                         .filter(it -> allNames(it.container()).anyMatch(isWanted))
-                        .sorted(Comparator.comparing(it -> !it.container().name().equals(name)))
+                        .flatMap(it -> Stream.ofNullable(describe(it, isWanted)))
                         .toList();
-        for (RunningContainer each : named) {
-            List<DockerContainer.Endpoint> attached =
-                    each.container().endpoints().stream()
-                            .filter(it -> keys.contains(it.key()))
-                            .toList();
-            if (attached.isEmpty()) {
-                return each.placement();
-            }
-            if (isWanted.test(each.container().labels().service())
-                    && attached.stream().flatMap(it -> it.names().stream()).noneMatch(isWanted)) {
-                return new Placement(
+        return found.stream()
+                .filter(it -> name.equals(it.name()) || it.kind() == Placement.Kind.SIDECAR)
+                .min(Comparator.comparing(it -> !name.equals(it.name())))
+                .or(() -> findExited(isWanted))
+                .or(() -> found.stream().findFirst())
+                .orElse(Placement.NONE);
+    }
+
+    /// Null if the container is attached, unless it has lost the name of its service.
+    private @Nullable Placement describe(RunningContainer running, Predicate<String> isWanted) {
+        DockerContainer container = running.container();
+        List<String> keys = container.keysIn(warrenKeys.get());
+        if (keys.isEmpty()) {
+            return running.placement();
+        }
+        boolean hasAlias =
+                container.endpoints().stream()
+                        .filter(it -> keys.contains(it.key()))
+                        .anyMatch(it -> it.names().stream().anyMatch(isWanted));
+        return isWanted.test(container.labels().service()) && !hasAlias
+                ? new Placement(
                         Placement.Kind.UNKNOWN,
                         null,
                         Placement.State.ALIAS_MISSING,
-                        each.container().name());
-            }
-        }
-        try {
-            return isConnected.getAsBoolean() ? findExited(isWanted) : Placement.NONE;
-        } catch (IOException _) {
-            return Placement.NONE; // it is still true that no such container runs
-        }
+                        container.name())
+                : null;
     }
 
     private static Stream<String> allNames(DockerContainer container) {
@@ -68,29 +74,31 @@ record DockerPlacements(
     }
 
     /// Asks Docker, because no event tells whether it will restart a container.
-    private Placement findExited(Predicate<String> isWanted) throws IOException {
-        List<JsonNode> exited =
-                docker.containers()
-                        .valueStream()
-                        .filter(
-                                it ->
-                                        it.path("State")
-                                                .stringValue("")
-                                                .matches("created|exited|restarting"))
-                        .sorted(Comparator.comparing(it -> !isRestarting(it)))
-                        .toList();
-        for (JsonNode each : exited) {
-            if (isWanted.test(DockerContainer.listedName(each))
-                    || isWanted.test(DockerLabels.parse(each.path("Labels")).service())) {
-                return placement(each);
-            }
+    private Optional<Placement> findExited(Predicate<String> isWanted) {
+        if (!isConnected.getAsBoolean()) {
+            return Optional.empty();
         }
-        return findByAlias(exited, isWanted);
+        try {
+            List<JsonNode> exited =
+                    docker.containers()
+                            .valueStream()
+                            .filter(it -> state(it).matches("created|exited|restarting"))
+                            .sorted(Comparator.comparing(it -> !isRestarting(it)))
+                            .toList();
+            Optional<JsonNode> named =
+                    exited.stream()
+                            .filter(it -> isWanted.test(DockerContainer.listedName(it)))
+                            .findFirst();
+            return (named.isPresent() ? named : findByAlias(exited, isWanted))
+                    .map(DockerPlacements::placement);
+        } catch (IOException _) {
+            return Optional.empty(); // it is still true that no such container runs
+        }
     }
 
-    /// Docker's list omits aliases, but an inspection shows them even for a stopped container.
-    /// Docker delays the inspection while it starts that container, so this is the last resort.
-    private Placement findByAlias(List<JsonNode> exited, Predicate<String> isWanted)
+    /// Searches the containers on Warren's networks. Docker's list shows the Compose service, but
+    /// other aliases need an inspection, which Docker delays while it starts that container.
+    private Optional<JsonNode> findByAlias(List<JsonNode> exited, Predicate<String> isWanted)
             throws IOException {
         List<String> networks =
                 docker.networks(DockerEngine.NAME).stream()
@@ -99,18 +107,22 @@ record DockerPlacements(
         List<JsonNode> candidates =
                 exited.stream()
                         .filter(it -> endpoints(it, networks).findAny().isPresent())
-                        .limit(MAX_INSPECTED)
                         .toList();
         for (JsonNode each : candidates) {
+            if (isWanted.test(DockerLabels.parse(each.path("Labels")).service())) {
+                return Optional.of(each);
+            }
+        }
+        for (JsonNode each : candidates.stream().limit(MAX_INSPECTED).toList()) {
             String id = each.path("Id").stringValue("");
             String name = DockerContainer.listedName(each);
             if (endpoints(docker.get("/containers/" + id + "/json").body(), networks)
                     .flatMap(it -> DockerContainer.names(name, it).stream())
                     .anyMatch(isWanted)) {
-                return placement(each);
+                return Optional.of(each);
             }
         }
-        return Placement.NONE;
+        return Optional.empty();
     }
 
     private static Stream<JsonNode> endpoints(JsonNode container, List<String> networks) {
@@ -119,7 +131,11 @@ record DockerPlacements(
     }
 
     private static boolean isRestarting(JsonNode listed) {
-        return listed.path("State").stringValue("").equals("restarting");
+        return state(listed).equals("restarting");
+    }
+
+    private static String state(JsonNode listed) {
+        return listed.path("State").stringValue("");
     }
 
     private static Placement placement(JsonNode listed) {

@@ -29,7 +29,8 @@ final class DockerProblems {
                 .of("Docker is running, but the agent cannot use its API")
                 .because(Refusal.detail(failure).summary())
                 .because("new Docker containers get no names in DNS")
-                .fix("set `docker-socket` in agent.conf to Docker's socket, and restart the agent")
+                .fix(
+                        "if Docker uses another socket, set `docker-socket` in agent.conf and restart the agent")
                 .fix("check on this host whether Docker responds", "docker info");
     }
 

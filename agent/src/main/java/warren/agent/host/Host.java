@@ -163,8 +163,7 @@ public interface Host extends InstantSource {
     /// Sends an empty datagram that starts a new flow, so that firewalls on the path evaluate their
     /// rules again.
     ///
-    /// @return the kernel's error if a local route or firewall rule stops the datagram, or else
-    /// null
+    /// @return the kernel's error if a local route or rule stops the datagram; otherwise null
     @Nullable String sendNewFlow(IpAddress address);
 
     /// Opens a UDP socket for path probes on all addresses, and starts to receive.

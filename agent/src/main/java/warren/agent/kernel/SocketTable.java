@@ -34,9 +34,15 @@ public final class SocketTable {
     /// @param address the address to which the socket is bound, such as `0.0.0.0`
     /// @param ipv6Only whether the socket is bound to `::`, and is known to refuse IPv4
     /// @param queueFull whether the socket's accept queue is known to be full
-    public record Listener(IpAddress address, int port, boolean ipv6Only, boolean queueFull) {
+    /// @param oneInterface whether the socket is known to be bound to an interface
+    public record Listener(
+            IpAddress address,
+            int port,
+            boolean ipv6Only,
+            boolean queueFull,
+            boolean oneInterface) {
         public Listener(IpAddress address, int port, boolean ipv6Only) {
-            this(address, port, ipv6Only, false);
+            this(address, port, ipv6Only, false, false);
         }
     }
 
@@ -70,7 +76,7 @@ public final class SocketTable {
     }
 
     /// A socket on `0.0.0.0` or `::` that is bound to one interface, such as `lo`, counts as bound
-    /// to the addresses of that interface. An interface without addresses may be a VRF.
+    /// to the addresses of that interface. If it has none, as a VRF may, the wildcard stays.
     private static List<IpAddress> addresses(SocketDiag.Entry socket) throws IOException {
         IpAddress bound = unmapped(socket.address());
         if (socket.link() == 0 || !bound.toInetAddress().isAnyLocalAddress()) {
@@ -92,7 +98,8 @@ public final class SocketTable {
                 address,
                 socket.port(),
                 socket.ipv6Only() && address.equals(ANY_IPV6),
-                socket.queueFull());
+                socket.queueFull(),
+                socket.link() != 0);
     }
 
     private static List<Connection> read(String protocol, String state) throws IOException {

@@ -11,9 +11,10 @@ import warren.control.text.UserText;
 public record ShareLabel(String text) {
     public static final String NAME = "warren.share";
 
+    public static final String COMPOSE_SERVICE = "com.docker.compose.service";
+
     /// Traefik derives the name of a service from these labels, so they are always shared.
-    public static final Set<String> COMPOSE =
-            Set.of("com.docker.compose.project", "com.docker.compose.service");
+    public static final Set<String> COMPOSE = Set.of("com.docker.compose.project", COMPOSE_SERVICE);
 
     /// Empty if the container is not shared. `off` overrides a label that the image sets.
     public List<String> prefixes() {

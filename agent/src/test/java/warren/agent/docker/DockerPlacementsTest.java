@@ -63,22 +63,44 @@ class DockerPlacementsTest {
         "DB, db, '', other, RUNNING",
         "db, db, attached, other, ALIAS_MISSING",
         "db, db, attached, db,",
+        "db, other, attached, other,",
         "web, db, bridged, db,"
     })
     void findsARunningContainerByItsServiceOrAlias(
             String wanted, String service, String endpoint, String alias, Placement.State state)
             throws Exception {
-        docker.answers.put(
-                "/containers/a/json",
-                """
-    {"Name":"/shop-db-1","State":{"Running":true},"Config":{"Labels":{"com.docker.compose.service":"%s"}},
-     "NetworkSettings":{"Networks":{"net":{"EndpointID":"%s","Aliases":["%s"]}}}}"""
-                        .formatted(service, endpoint, alias));
-        DockerContainer container = DockerContainer.parse(docker.get("/containers/a/json").body());
-        running.add(RunningContainer.of("a", container, Map.of()));
+        DockerContainer container = run("shop-db-1", service, "False", endpoint, alias);
 
         assertEquals(state, placements.find(wanted).state());
         assertEquals(List.of(), container.labels().unknown());
+    }
+
+    private DockerContainer run(
+            String name, String service, String oneOff, String endpoint, String alias)
+            throws Exception {
+        docker.answers.put(
+                "/containers/a/json",
+                """
+    {"Name":"/%s","State":{"Running":true},
+     "Config":{"Labels":{"com.docker.compose.service":"%s","com.docker.compose.oneoff":"%s"}},
+     "NetworkSettings":{"Networks":{"net":{"EndpointID":"%s","Aliases":["%s"]}}}}"""
+                        .formatted(name, service, oneOff, endpoint, alias));
+        DockerContainer container = DockerContainer.parse(docker.get("/containers/a/json").body());
+        running.add(RunningContainer.of("a", container, Map.of()));
+        return container;
+    }
+
+    @Test
+    void aServiceOfAnotherProjectDoesNotHideTheContainer() throws Exception {
+        run("shop-db-run-1", "db", "True", "attached", "other");
+        assertEquals(Placement.NONE, placements.find("db"));
+
+        run("blog-db-1", "db", "False", "bridged", "db");
+        docker.containers(container("shop-db-1", "exited", "back"));
+        assertEquals("shop-db-1", placements.find("db").name());
+
+        run("db", "", "False", "bridged", "db");
+        assertEquals("db", placements.find("db").name());
     }
 
     @Test

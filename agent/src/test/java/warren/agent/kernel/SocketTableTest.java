@@ -10,14 +10,17 @@ import java.nio.channels.NetworkChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.LinkSettings;
+import warren.linux.route.NewLink;
 import warren.linux.route.Rtnetlink;
 import warren.linux.sockdiag.SocketDiag;
 import warren.net.IpAddress;
@@ -67,17 +70,29 @@ class SocketTableTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aSocketThatIsBoundToAnInterfaceHasItsAddresses(boolean tcp) throws IOException {
+    @CsvSource({
+        "AF_INET, true, lo, 127.0.0.1",
+        "AF_INET, false, lo, 127.0.0.1",
+        "AF_INET6, true, lo, 127.0.0.1 ::1",
+        "AF_INET, true, bare, 0.0.0.0"
+    })
+    void aSocketThatIsBoundToAnInterfaceHasItsAddresses(
+            String family, boolean tcp, String link, String addresses) throws IOException {
         try (Rtnetlink kernel = Rtnetlink.open(namespace)) {
             kernel.linkSet(kernel.link("lo").index(), LinkSettings.NONE.withUp(true));
+            kernel.linkAdd(new NewLink.Bridge("bare", LinkSettings.NONE));
         }
-        Process server = startServer("AF_INET", tcp, "SOL_SOCKET, SO_BINDTODEVICE, b'lo'");
+        Process server = startServer(family, tcp, "SOL_SOCKET, SO_BINDTODEVICE, b'" + link + "'");
         try {
             assertEquals("ready", server.inputReader().readLine());
 
             assertEquals(
-                    List.of(new SocketTable.Listener(IpAddress.parse("127.0.0.1"), 5432, false)),
+                    Stream.of(addresses.split(" "))
+                            .map(
+                                    it ->
+                                            new SocketTable.Listener(
+                                                    IpAddress.parse(it), 5432, false, false, true))
+                            .toList(),
                     namespace.run(() -> SocketTable.listeners(tcp)));
         } finally {
             server.destroyForcibly();

@@ -196,7 +196,8 @@ class WhyAgentsTest {
                 "c and app share no network (c is a node, so it reaches only the default network; app is on the networks back, front)",
                 assertRows("c", "app:80", "b ISOLATED"));
         assertSays("connect to the name app", assertRows("proxy", "app.back:80", "b ISOLATED"));
-        assertSays("proxy and store share no", assertRows("proxy", "store.back:80", "c ISOLATED"));
+        assertSays("proxy and store share no", assertRows("proxy", "store.back.:80", "c ISOLATED"));
+        assertThrows(RefusedException.class, () -> why(a, "web", "store.front:80"));
 
         server(b, "vault", "web");
         pass(5);

@@ -4,7 +4,7 @@ package warren.control.api;
 import org.jspecify.annotations.Nullable;
 import warren.control.Message;
 
-/// Which network a container uses that Warren has not attached.
+/// Describes a container that Warren's DNS does not know by the name that a user has given.
 ///
 /// @param owner the container whose network a sidecar shares; null for other kinds
 /// @param state null from an older agent, and if the node has no such container
@@ -19,7 +19,8 @@ public record Placement(
         this(kind, owner, state, null);
     }
 
-    /// `UNKNOWN` means that the node has no such container, or only a stopped or attached one.
+    /// Whose network namespace the container uses. With `UNKNOWN`, only the state says whether the
+    /// node has such a container.
     public enum Kind {
         HOST,
         SIDECAR,

@@ -25,4 +25,10 @@ public final class NameText {
                 .distinct()
                 .toList();
     }
+
+    /// The name without quotes, a final dot and the overlay's domain.
+    public static String plain(String typed) {
+        List<String> all = spellings(typed);
+        return all.isEmpty() ? typed : all.getLast();
+    }
 }

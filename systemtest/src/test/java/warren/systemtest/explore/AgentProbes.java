@@ -73,8 +73,10 @@ final class AgentProbes implements Probes {
         try {
             WhyDetail why = new AgentClient(socket).call(Routes.WHY, request);
             // The verdict names only the cause of the first failed row.
-            List<String> otherCauses = why.causeList().stream().skip(1).map(Diagnosis::line).toList();
-            String text = why.explanation().verdict() + (otherCauses.isEmpty() ? "" : " " + otherCauses);
+            List<String> otherCauses =
+                    why.causeList().stream().skip(1).map(Diagnosis::line).toList();
+            String text =
+                    why.explanation().verdict() + (otherCauses.isEmpty() ? "" : " " + otherCauses);
             return new Answer(why.explanation().good(), why.attempts(), text);
         } catch (RefusedException e) {
             return new Answer(false, List.of(), "refused: " + e.getMessage());

@@ -143,7 +143,9 @@ final class Application implements AutoCloseable {
     /// direction only. Waits only briefly for the handshake.
     Observation probe(Application target, Port port) {
         try (Socket socket = connect(target, port, PROBE_MILLIS)) {
-            return transfers(socket, target) && downloads(socket) ? Observation.TRANSFERRED : Observation.STALLED;
+            return transfers(socket, target) && downloads(socket)
+                    ? Observation.TRANSFERRED
+                    : Observation.STALLED;
         } catch (ConnectException _) {
             return Observation.REFUSED;
         } catch (IOException _) {

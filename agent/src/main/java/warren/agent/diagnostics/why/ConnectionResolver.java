@@ -88,7 +88,8 @@ public record ConnectionResolver(
     /// @throws RefusedException for any other name
     private Destinations onOtherNetwork(Target source, Service service) throws RefusedException {
         String wanted = service.name();
-        List<Target> found = DnsQuery.isName(wanted) ? targets.findQualified(wanted) : List.of();
+        String plain = NameText.plain(wanted);
+        List<Target> found = DnsQuery.isName(plain) ? targets.findQualified(plain) : List.of();
         List<Connection> isolated =
                 connections(source, found, service).stream()
                         .filter(it -> it.isolation() != null)
@@ -103,7 +104,7 @@ public record ConnectionResolver(
 
     /// The full name of a node is in DNS too, for the containers on the default network.
     private Destinations withNodeName(List<Connection> connections, Service service) {
-        String name = NamedAddress.ofTitle(NameText.spellings(service.name()).getLast());
+        String name = NamedAddress.ofTitle(NameText.plain(service.name()));
         List<IpAddress> nodes = names.viewOf(List.of()).nodes(name);
         boolean inDns =
                 service.isFullName()
@@ -138,9 +139,8 @@ public record ConnectionResolver(
             return Destinations.outside(note);
         }
         if (map.get().owner(pinned) == null) {
-            throw RefusalDetail.of(note + ", which no node owns")
-                    .fix(REMOVE_HOSTS_ENTRY)
-                    .exception();
+            return new Destinations(
+                    List.of(), null, List.of(note + ", which no node owns", REMOVE_HOSTS_ENTRY));
         }
         List<Target> found = targets.find(pinned.toString());
         boolean nameless = found.getFirst().name().equals(pinned.toString());

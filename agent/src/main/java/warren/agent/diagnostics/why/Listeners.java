@@ -106,10 +106,14 @@ record Listeners(
                                 name + " listens on " + port + " only on localhost")
                         : ProblemCode.NOTHING_LISTENS.of(
                                 name + " listens on " + port + ", but not at " + address);
+        String addresses = NameList.of(bound.stream().map(String::valueOf).toList(), SHOWN);
+        if (atPort().stream().allMatch(SocketTable.Listener::oneInterface)) {
+            return elsewhere
+                    .because("the server is bound to the network interface that has " + addresses)
+                    .fix("configure the server to listen on all interfaces");
+        }
         return elsewhere
-                .because(
-                        "the server is bound to "
-                                + NameList.of(bound.stream().map(String::valueOf).toList(), SHOWN))
+                .because("the server is bound to " + addresses)
                 .fix(
                         "configure the server to listen on "
                                 + (address.isV4() ? "0.0.0.0" : "both :: and 0.0.0.0"));

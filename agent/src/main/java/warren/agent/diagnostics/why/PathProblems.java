@@ -13,6 +13,7 @@ import warren.agent.names.Names;
 import warren.agent.problem.FirewallText;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
+import warren.control.api.Remedy;
 import warren.control.text.RuleText;
 import warren.control.text.ShellText;
 import warren.net.IpAddress;
@@ -43,9 +44,11 @@ public final class PathProblems {
                                     + network)
                     .because(own)
                     .fix(
-                            "connect to the name "
-                                    + to.name()
-                                    + ", which leads to the network that both share");
+                            from.isNode()
+                                    ? "connect to the address that %s has on the default network"
+                                            .formatted(to.name())
+                                    : "connect to the name %s, which leads to the network that both share"
+                                            .formatted(to.name()));
         }
         Diagnosis apart =
                 code.of(from.name() + " and " + to.name() + " share no network")
@@ -64,15 +67,23 @@ public final class PathProblems {
                                 + network
                                 + "`")
                 : apart.fix(
-                        "add "
-                                + from.title()
-                                + " to the network "
-                                + network
-                                + ", for example in Docker",
-                        "docker network connect "
-                                + ShellText.quote(network)
-                                + " "
-                                + ShellText.quote(from.name()));
+                        connect(
+                                "add %s to the network %s, for example in Docker"
+                                        .formatted(from.title(), network),
+                                network,
+                                from.name(),
+                                null));
+    }
+
+    /// @param network a name, or the subnet of a network whose name only Docker knows
+    static Remedy connect(String advice, String network, String container, @Nullable String alias) {
+        return Remedy.of(
+                advice,
+                "docker network connect %s%s %s"
+                        .formatted(
+                                alias == null ? "" : "--alias " + ShellText.quote(alias) + " ",
+                                network.contains("/") ? "NETWORK" : ShellText.quote(network),
+                                ShellText.quote(container)));
     }
 
     private static String networks(List<String> names) {
@@ -220,7 +231,7 @@ public final class PathProblems {
         return blocked.because(
                         "the setting `serve` does not open a port in the host's own firewall")
                 .fix(
-                        "allow the port in the firewall of %s, for example in ufw, which needs `IPV6=yes` in /etc/default/ufw"
+                        "allow the port in the firewall of %s, for example in ufw (the IPv6 rule needs `IPV6=yes` in /etc/default/ufw)"
                                 .formatted(node),
                         ufw.toString())
                 .fix(
@@ -234,8 +245,12 @@ public final class PathProblems {
         Target from = connection.from();
         String enter = "nsenter --net=" + ShellText.quote(netns.toString());
         return ProblemCode.CONTAINER_FIREWALL
-                .of("the firewall or the routes inside " + from.name() + " stop its packets")
-                .because("sending to " + connection.address() + " fails with \"" + error + "\"")
+                .of(
+                        "the firewall or the routes inside %s stop packets to %s"
+                                .formatted(from.name(), connection.to().name()))
+                .because(
+                        "sending a UDP test packet to %s fails with \"%s\""
+                                .formatted(connection.address(), error))
                 .fix(
                         "if %s runs a VPN client, exempt the overlay network from the VPN and its kill switch"
                                 .formatted(from.name()))
@@ -315,7 +330,6 @@ public final class PathProblems {
                 .of(
                         "%s gets no reply from %s, and the cause is unknown"
                                 .formatted(connection.from().name(), to.name()))
-                .because("the checks on the nodes at both ends have found no fault")
                 .fix(
                         "check the firewall and the routes of both %s and %s"
                                 .formatted(to.name(), connection.from().name()));

@@ -20,6 +20,7 @@ import warren.control.RefusedException;
 import warren.control.api.Placement;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
+import warren.control.text.NameText;
 import warren.control.text.ShellText;
 
 /// Finds containers that Warren has not attached, such as sidecars. Gossip does not carry their
@@ -70,6 +71,9 @@ public record Placements(
         List<RefusalDetail> unusable = new ArrayList<>();
         var replies = new ArrayList<>(askAll(name).entrySet());
         replies.sort(Comparator.comparing(it -> state(it.getValue())));
+        if (replies.stream().anyMatch(it -> hasExited(it.getValue()))) {
+            replies.removeIf(it -> mayBeUnrelated(it.getValue(), name));
+        }
         for (Map.Entry<Target, Placement> each : replies) {
             Placement placement = each.getValue();
             if (placement.kind() != Placement.Kind.UNKNOWN || placement.state() != null) {
@@ -101,6 +105,19 @@ public record Placements(
                         .toList();
     }
 
+    private static boolean hasExited(Placement placement) {
+        return placement.state() == Placement.State.STOPPED
+                || placement.state() == Placement.State.RESTARTING;
+    }
+
+    /// A service of any Compose project on a node can be called `db`.
+    static boolean mayBeUnrelated(Placement placement, String wanted) {
+        return !hasExited(placement)
+                && placement.kind() != Placement.Kind.SIDECAR
+                && placement.name() != null
+                && !placement.name().equalsIgnoreCase(NameText.plain(wanted));
+    }
+
     private static Placement.State state(Placement placement) {
         return Objects.requireNonNullElse(placement.state(), Placement.State.UNKNOWN);
     }
@@ -128,6 +145,7 @@ public record Placements(
 
     static RefusalDetail unusable(String wanted, Placement placement, String node, String network) {
         String name = Objects.requireNonNullElse(placement.name(), wanted);
+        String service = NameText.plain(wanted);
         String quoted = ShellText.quote(name);
         String owner = Objects.requireNonNullElse(placement.owner(), name);
         Remedy readLog = Remedy.of("read its log on " + node, "docker logs " + quoted);
@@ -163,30 +181,38 @@ public record Placements(
                                     + owner
                                     + " on a Warren network, without `network_mode: none`");
             case RUNNING ->
-                    unattached.fix(
-                            "connect %s on %s, or add %s to its `networks` in Compose"
-                                    .formatted(owner, node, network),
-                            "docker network connect %s%s %s"
-                                    .formatted(
-                                            wanted.equals(name) || placement.owner() != null
-                                                    ? ""
-                                                    : "--alias " + ShellText.quote(wanted) + " ",
-                                            ShellText.quote(network),
-                                            ShellText.quote(owner)));
+                    unattached
+                            .fix(connect(wanted, placement, node, network))
+                            .fix(
+                                    "in Compose, add the network to the service's `networks`, and recreate the service");
             case ALIAS_MISSING ->
-                    RefusalDetail.of(name + " runs on " + node + ", but lacks the name " + wanted)
+                    RefusalDetail.of(name + " runs on " + node + ", but lacks the name " + service)
                             .because(
                                     "`docker network connect` gives a container the name of its service only with `--alias`")
                             .fix(
-                                    "list the network under the service's `networks` in Compose, and recreate the service on "
+                                    "add the network to the service's `networks`, and run this in the project's directory on "
                                             + node,
                                     "docker compose up --detach --no-deps --force-recreate "
-                                            + ShellText.quote(wanted));
+                                            + ShellText.quote(service));
             case UNKNOWN ->
                     unattached.fix(
                             "check the state and the networks of " + owner + " on " + node,
                             "docker inspect " + ShellText.quote(owner));
         };
+    }
+
+    private static Remedy connect(String wanted, Placement placement, String node, String network) {
+        String name = Objects.requireNonNullElse(placement.name(), wanted);
+        String owner = Objects.requireNonNullElse(placement.owner(), name);
+        if (!mayBeUnrelated(placement, wanted)) {
+            return PathProblems.connect("connect " + owner + " on " + node, network, owner, null);
+        }
+        String alias = NameText.plain(wanted);
+        return PathProblems.connect(
+                "if you mean this container by " + alias + ", connect it on " + node,
+                network,
+                owner,
+                alias);
     }
 
     /// Tells the user why the report is about `owner`.

@@ -54,7 +54,7 @@ record Service(String name, Ports ports) {
 
     /// Whether the text has the form `NAME:PORT`.
     static boolean hasPort(String text) {
-        return WITH_PORT.matcher(text).matches();
+        return text.matches("[\\w.-]+:[0-9]+(/[A-Za-z]+)?");
     }
 
     private static String withoutUrl(Matcher url) {

@@ -14,17 +14,18 @@ import warren.net.IpAddress;
 
 class ListenersTest {
     /// @param bound addresses, where `::only` stands for `::` with `IPV6_V6ONLY`, and a
-    ///     leading `!` marks a full accept queue
+    ///     leading `!` marks a full accept queue. `%lo` binds a socket to an interface
     static Listeners of(String address, String bound, int port) {
         var sockets =
                 Stream.of(bound.split(" "))
                         .map(
                                 it ->
                                         new SocketTable.Listener(
-                                                IpAddress.parse(it.replaceAll("only|!", "")),
+                                                IpAddress.parse(it.replaceAll("only|!|%.*", "")),
                                                 port,
                                                 it.endsWith("only"),
-                                                it.startsWith("!")))
+                                                it.startsWith("!"),
+                                                it.contains("%")))
                         .toList();
         return new Listeners(
                 sockets,

@@ -73,15 +73,8 @@ class OlderSourceTest {
                                 ? List.of()
                                 : List.of(new Finding(code, "cause", "remedy", null, null)));
         return PathState.fromOlder(
-                        "a",
-                        new WhyDetail(
-                                explanation,
-                                null,
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                List.of(),
-                                null,
-                                null));
+                "a",
+                new WhyDetail(
+                        explanation, null, List.of(), List.of(), List.of(), List.of(), null, null));
     }
 }

@@ -72,7 +72,16 @@ public class PlacementsTest {
 
         assertEquals(
                 "docker network connect --alias db back shop-db-1",
-                Placements.unusable("db", found, "b", "back").remedies().getFirst().command());
+                Placements.unusable("db.warren.internal", found, "b", "back")
+                        .remedies()
+                        .getFirst()
+                        .command());
+        assertEquals(
+                "docker network connect NETWORK shop-db-1",
+                Placements.unusable("shop-db-1", found, "b", "10.100.200.0/24")
+                        .remedies()
+                        .getFirst()
+                        .command());
     }
 
     @Test

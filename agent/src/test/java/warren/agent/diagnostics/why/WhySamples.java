@@ -64,6 +64,7 @@ public final class WhySamples {
                 PathProblems.evicted("host-b"),
                 ListenersTest.of("10.100.0.3", "0.0.0.0", 5433).closed(),
                 ListenersTest.of("10.100.0.3", "127.0.0.1", 5432).closed(),
+                ListenersTest.of("10.100.0.3", "127.0.0.1%lo", 5432).closed(),
                 ListenersTest.of("10.100.0.3", "::only", 5432).closed(),
                 ListenersTest.of("10.100.0.3", "!0.0.0.0", 5432).overloaded(),
                 new Listeners(
