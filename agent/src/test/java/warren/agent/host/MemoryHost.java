@@ -365,7 +365,7 @@ public final class MemoryHost implements Host {
 
     @Override
     public String sendNewFlow(IpAddress to) {
-        return null;
+        return namespaces.sendError;
     }
 
     @Override

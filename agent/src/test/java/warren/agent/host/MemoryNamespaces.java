@@ -32,6 +32,12 @@ public final class MemoryNamespaces {
     /// Whether the DNS queries of containers fail.
     public boolean dnsBlocked;
 
+    /// Whether all packets to this host's containers are lost, although its tunnel works.
+    public boolean containersCutOff;
+
+    /// The error with which the kernel of each container refuses to send; null if it sends.
+    public @Nullable String sendError;
+
     MemoryNamespaces(MemoryHost host) {
         this.host = host;
     }
@@ -84,6 +90,10 @@ public final class MemoryNamespaces {
     /// @param source null for the sending host itself
     /// @param port a TCP port; 0 for a ping
     boolean admits(MemoryHost sender, @Nullable IpAddress source, IpAddress to, int port) {
+        if ((containersCutOff && sender != host && !host.has(to))
+                || (source != null && sender.namespaces().sendError != null)) {
+            return false;
+        }
         NftRuleset rules = host.filter().rules();
         if (rules == null || !to.isV4() || (source == null && sender == host)) {
             return true;

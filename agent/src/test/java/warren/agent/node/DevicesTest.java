@@ -504,6 +504,11 @@ class DevicesTest {
         assertEquals(
                 "prediction: laptop does not reach other:81",
                 api().call(Routes.WHY, new WhyRequest("laptop", "other:81")).headline());
+
+        db.host().namespaces().containersCutOff = true;
+        assertEquals(
+                "prediction: laptop does not reach other:80",
+                api().call(Routes.WHY, new WhyRequest("laptop", "other:80")).headline());
     }
 
     @Test

@@ -101,6 +101,19 @@ class WhyAdviceTest {
     }
 
     @Test
+    void blamesAClientWhoseKernelRefusesToSend() throws IOException {
+        MemoryContainer.start(b, "db", null, null);
+        agents.pass(Duration.ofSeconds(20));
+        a.host().namespaces().sendError = "Operation not permitted";
+
+        for (String to : List.of("db", "db:80")) {
+            assertEquals(
+                    "the firewall or the routes inside web stop packets to db",
+                    why(to).causeList().getFirst().summary());
+        }
+    }
+
+    @Test
     void saysThatThePortBelongsToTheDestination() {
         var swapped = new WhyRequest("db:5432", "web");
         var refused =

@@ -312,6 +312,31 @@ public final class PathProblems {
                         "warren status");
     }
 
+    /// For a device whose gateway has tried the connection in its place.
+    ///
+    /// @param inspected whether the destination's node has checked the destination
+    static Diagnosis gatewayUnanswered(Connection connection, boolean inspected) {
+        Target to = connection.to();
+        Diagnosis unanswered =
+                ProblemCode.CONTAINER_UNREACHABLE.of(
+                        "%s does not answer %s, the gateway of %s"
+                                .formatted(
+                                        to.name(),
+                                        connection.from().nodeName(),
+                                        connection.from().name()));
+        return inspected
+                ? unanswered.fix(
+                        "test the connection from the gateway",
+                        "warren why %s %s"
+                                .formatted(
+                                        ShellText.quote(connection.from().nodeName()),
+                                        ShellText.quote(
+                                                to.name() + portSuffix(connection.ports()))))
+                : unanswered
+                        .because("the agent of " + to.nodeName() + " does not answer either")
+                        .fix("check the agent on " + to.nodeName(), "warren status");
+    }
+
     static Diagnosis tooSlowForOlder(String node) {
         return ProblemCode.CONTAINER_UNREACHABLE
                 .of("the tests of " + node + " have timed out, but the path may only be slow")

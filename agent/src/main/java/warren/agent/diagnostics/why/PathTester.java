@@ -132,17 +132,27 @@ public record PathTester(
         if (isDevice(connection.from()) && onlyLosesSomePackets(connection, first.path)) {
             return new Facts(first.reply, first.port, first.path, true);
         }
-        if (first.path.fault() == null && gatewayCanStandIn(connection, first.port)) {
-            Reply own = tester.attempt(connection.ports().first(), LONG_TIMEOUT);
-            if (own.isFromDestination()) {
-                return new Facts(
-                        first.reply,
-                        PortChecks.State.seenFromOutside(connection, own),
-                        first.path,
-                        true);
-            }
+        return first.path.fault() == null && gatewayCanStandIn(connection)
+                ? attemptForDevice(tester, first)
+                : first;
+    }
+
+    /// Tries a device's connection from its gateway, which is this node.
+    private static Facts attemptForDevice(ConnectionTester tester, Facts first) {
+        Connection connection = tester.connection();
+        Reply own = tester.attempt(connection.ports().first(), LONG_TIMEOUT);
+        if (!own.isFromDestination()) {
+            Diagnosis fault =
+                    Objects.requireNonNullElse(
+                            first.port.overloaded(),
+                            PathProblems.gatewayUnanswered(
+                                    connection, first.path.unasked() == null));
+            return new Facts(first.reply, first.port, first.path.withFault(fault), false);
         }
-        return first;
+        boolean portKnown = first.port.listener() != null || first.port.closed() != null;
+        PortChecks.State port =
+                portKnown ? first.port : PortChecks.State.seenFromOutside(connection, own);
+        return new Facts(first.reply, port, first.path, true);
     }
 
     /// An agent may have just repaired a firewall, and the round trip is now known.
@@ -190,14 +200,14 @@ public record PathTester(
     }
 
     /// Whether this node's own attempt improves the prediction for its device. The destination must
-    /// treat both alike, and its node must have said nothing about the port.
-    private boolean gatewayCanStandIn(Connection connection, PortChecks.State port) {
+    /// treat both alike.
+    private boolean gatewayCanStandIn(Connection connection) {
+        boolean toGateway = connection.to().isNode() && connection.to().node() == null;
         return isDevice(connection.from())
+                && !toGateway
                 && !connection.isUdp()
                 && !ports.hasRule(connection)
-                && Names.COMMON_NETWORK.equals(connection.network())
-                && port.listener() == null
-                && port.closed() == null;
+                && Names.COMMON_NETWORK.equals(connection.network());
     }
 
     private boolean admitsPing(Connection connection, PortChecks.State port) {

@@ -56,6 +56,8 @@ public final class WhySamples {
                 PathProblems.missing(db),
                 PathProblems.vxlanBlocked(connection),
                 PathProblems.ruleUnknown(db),
+                PathProblems.gatewayUnanswered(connection, true),
+                PathProblems.gatewayUnanswered(connection, false),
                 PathProblems.tooSlowForOlder("host-a"),
                 PathProblems.unexplained(connection),
                 PathProblems.unresolved(web, "db", "port unreachable"),
