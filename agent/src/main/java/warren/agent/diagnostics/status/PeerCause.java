@@ -106,18 +106,11 @@ record PeerCause(
     }
 
     private List<CauseRow> knownProblems() {
-        // If no member reaches the peer while this node reaches the others, the fault is not here.
-        boolean lostToAll =
-                othersConnected
-                        && state() == MemberState.DEAD
-                        && !othersReach()
-                        && !has(Fact.STILL_SENDING)
-                        && !has(Fact.JOIN_PORT_OPEN);
         boolean runs = peer.isRunning() || has(Fact.JOIN_PORT_OPEN);
         Diagnosis route = route();
         boolean unrouted = route != null && NO_UNDERLAY_ROUTE.matches(route);
         return List.of(
-                when(!lostToAll, blocking(local)),
+                when(!isLostToAll(), blocking(local)),
                 when(state() == MemberState.LEFT, PEER_LEFT, name() + " left the cluster")
                         .fix("to rejoin, pipe `warren invite` into `warren join -` on " + name()),
                 when(true, peer.secrets()),
@@ -270,7 +263,10 @@ record PeerCause(
                         .fix(isGone(), forget("has left the cluster")),
                 silentRelay(isSilent(), PEER_UNREACHABLE),
                 when(isSilent(), PEER_UNREACHABLE, silence())
-                        .because(UNKNOWN)
+                        .because(!isLostToAll(), UNKNOWN)
+                        .because(
+                                isLostToAll(),
+                                "the nodes that this node reaches get no answer from it either, so its host is probably off or disconnected")
                         .fix(
                                 "check that "
                                         + name()
@@ -361,6 +357,15 @@ record PeerCause(
 
     private boolean othersReach() {
         return peer.remote() != null;
+    }
+
+    /// If no member reaches the peer while this node reaches the others, the fault is not here.
+    private boolean isLostToAll() {
+        return othersConnected
+                && state() == MemberState.DEAD
+                && !othersReach()
+                && !has(Fact.STILL_SENDING)
+                && !has(Fact.JOIN_PORT_OPEN);
     }
 
     private boolean hearsThisNode() {

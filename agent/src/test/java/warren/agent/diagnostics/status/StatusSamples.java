@@ -40,6 +40,7 @@ public final class StatusSamples {
         all.addAll(clones(70));
         Stream.of(
                         "alone NO_ENTRY_POINT",
+                        "others-connected",
                         "left",
                         "replaced",
                         "NO_COMMON_SECRET",
