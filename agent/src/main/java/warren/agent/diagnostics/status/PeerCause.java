@@ -188,12 +188,14 @@ record PeerCause(
                         .fix(true, doctor()),
                 when(
                                 isSilent() && has(Fact.JOIN_PORT_UNATTENDED) && !othersReach(),
-                                PEER_AGENT_DOWN,
-                                "the agent of " + silence())
+                                PEER_UNREACHABLE,
+                                silence())
+                        .because("its host is up, but its tunnel is silent")
                         .because(
-                                "its host accepts connections to the join port, but no program handles them")
-                        .fix("check whether the agent on " + name() + " hangs", "warren status")
-                        .fix("if the agent hangs, restart it", "systemctl restart warren"));
+                                "no agent handles connections to its join port, so the agent hangs or another program has that port")
+                        .fix("list the problems on " + name(), "warren status")
+                        .fix("if the agent hangs, restart it", "systemctl restart warren")
+                        .fix(true, hasUdp() ? openPort() : openRelay()));
     }
 
     private List<CauseRow> blockedPath() {

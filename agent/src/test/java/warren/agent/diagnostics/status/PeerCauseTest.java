@@ -69,12 +69,12 @@ final class PeerCauseTest {
 
     @ParameterizedTest
     @CsvSource({
-        "PROBE_LOST, peer-agent-down",
-        "PROBE_LOST STILL_SENDING, peer-agent-down",
+        "PROBE_LOST, peer-unreachable",
+        "PROBE_LOST STILL_SENDING, peer-unreachable",
         "PROBE_LOST others, udp-blocked",
         "PROBE_REPLY FILTERED, tunnel-filtered"
     })
-    void anUnattendedJoinPortMeansAFrozenAgentUnlessTheAgentAnswers(String facts, String code) {
+    void anUnattendedJoinPortLeavesTheCauseOpenUnlessTheAgentAnswers(String facts, String code) {
         assertEquals(
                 code,
                 StatusSamples.cause("JOIN_PORT_OPEN JOIN_PORT_UNATTENDED " + facts, List.of())
