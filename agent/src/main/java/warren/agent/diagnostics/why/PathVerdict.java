@@ -113,8 +113,9 @@ record PathVerdict(
                                 silent && (!path.connected() || connection.isToAgent()),
                                 NO_PATH,
                                 path.silence()),
+                        // A container that only ignores pings can still be connected.
                         new Row(
-                                silent && predicted,
+                                silent && predicted && !isSourceCutOff(),
                                 UNKNOWN,
                                 path.fault(ProblemCode.CONTAINER_FIREWALL)),
                         new Row(silent || !predicted, NO_PATH, broken),
@@ -149,6 +150,16 @@ record PathVerdict(
                 .filter(row -> row.condition && (row.cause != null || row.outcome == CONNECTED))
                 .findFirst()
                 .orElseGet(() -> new Row(true, NO_PATH, PathProblems.unexplained(connection)));
+    }
+
+    /// Whether the source answers no ping, and its own ping to another node has failed too. Older
+    /// agents identify the silent container only in their text.
+    private boolean isSourceCutOff() {
+        Diagnosis silent = path.fault(ProblemCode.CONTAINER_FIREWALL);
+        return silent != null
+                && silent.line().contains("(" + connection.from().address() + ")")
+                && !connection.from().nodeName().equals(connection.to().nodeName())
+                && (port.rule() == null || port.admitsPing());
     }
 
     private @Nullable Diagnosis atDestination(@Nullable Diagnosis problem) {

@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.container.Ports;
+import warren.agent.problem.ProblemCode;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.Step;
 import warren.control.api.Attempt;
 import warren.control.api.WhyDetail;
+import warren.net.IpAddress;
 
 /// Predictions from the report of an older agent at the source.
 class OlderSourceTest {
@@ -61,6 +64,36 @@ class OlderSourceTest {
 
         assertEquals(disproved, path.blamesTimeouts());
         assertEquals(disproved, path.withoutTimeouts(null).faults().isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.100.0.2, NO_PATH", "10.100.0.3, UNKNOWN"})
+    void onlyTheDestinationMayMerelyIgnorePings(String silent, Attempt.Outcome expected) {
+        IpAddress address = IpAddress.parse("10.100.0.3");
+        var connection =
+                new Connection(
+                        new Target("web", "a", null, IpAddress.parse("10.100.0.2"), false),
+                        new Target("db", "b", null, address, false),
+                        address,
+                        null,
+                        Ports.parse(":80/tcp"),
+                        "warren",
+                        null);
+        PathState path =
+                PathState.WORKING.withFault(
+                        ProblemCode.CONTAINER_FIREWALL.of(
+                                "container x ("
+                                        + silent
+                                        + ") is attached, but does not answer its own node"));
+
+        PathVerdict verdict =
+                PathVerdict.predicted(
+                        connection,
+                        Reply.notTried("a is older"),
+                        PortChecks.State.NOTHING_KNOWN,
+                        path);
+
+        assertEquals(expected, verdict.decide().outcome());
     }
 
     private static PathState reported(String code, String failedStep) {
