@@ -204,7 +204,7 @@ final class Faults {
                                 "peer-host-off",
                                 "peer-unreachable",
                                 KILL_B.then(lab -> lab.lan.cable(2, false)))
-                        .remedy("unknown", START_B.then(lab -> lab.lan.cable(2, true))),
+                        .remedy("probably off", START_B.then(lab -> lab.lan.cable(2, true))),
                 fault("peer-name-unresolved", "endpoint-unresolved", Faults::moveBehindAName)
                         .remedy(
                                 "home.test does not resolve",

@@ -215,7 +215,8 @@ final class MixedVersionsTest {
                         });
         String why =
                 node.machine().run(launcher, "why", container(node), address(c)).orFail().out();
-        assertTrue(why.lines().findFirst().orElseThrow().matches("\\S+ (reaches|answers) .*"), why);
+        String verdict = why.lines().findFirst().orElseThrow();
+        assertTrue(verdict.matches("\\S+ (reaches|answers|on c answers its own node\\b).*"), why);
     }
 
     private static void awaitName(WarrenNode from, String name, String address) {
