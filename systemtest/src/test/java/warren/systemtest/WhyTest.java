@@ -52,6 +52,8 @@ final class WhyTest {
         a = Dist.node(lan, "a", 1);
         b = Dist.node(lan, "b", 2);
         c = Dist.node(lan, "c", 3);
+        // Traffic would move to a relay before a test has seen its fault, and stay there.
+        List.of(a, b, c).forEach(node -> node.configure("relay = off"));
         a.init();
         b.join(a);
         c.join(a);
