@@ -173,6 +173,8 @@ final class WhyTest {
     void aLinkLosesLargePackets() {
         Paths.await(a, "b", "direct");
         Paths.await(b, "a", "direct");
+        // With offloads, the bridge would take a batch of datagrams for one large packet.
+        List.of(a, b, c).forEach(node -> node.machine().sh("ethtool -K eth0 tx off"));
         lan.bridge()
                 .sh(
                         "nft 'table bridge own { chain own { type filter hook forward priority 0;"
@@ -185,7 +187,13 @@ final class WhyTest {
                             || first.startsWith("a reaches b"),
                     first);
             assertFalse(first.contains("1420 bytes pass"), first);
-            expect(a, null, "b", "packets of 1320 bytes pass");
+            // While the path to c counts as wider, 1320 is rounded down to a multiple of 16.
+            a.await(
+                    "why reports the new MTU",
+                    _ ->
+                            why(a, null, "b")
+                                    .verdict()
+                                    .matches(".*packets of 13(12|20) bytes pass.*"));
         } finally {
             lan.bridge().sh("nft delete table bridge own");
         }
