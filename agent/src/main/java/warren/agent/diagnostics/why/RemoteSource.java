@@ -30,9 +30,6 @@ record RemoteSource(
     /// How long to wait for a node that does not even answer an echo request.
     private static final Duration SILENT_TIMEOUT = Duration.ofSeconds(2);
 
-    /// The timeouts of an older agent are fixed, and may expire from this round trip on.
-    private static final Duration OLDER_LIMIT = Duration.ofMillis(400);
-
     WhyReport test(Member node, Target source, Service service) throws IOException {
         String name = source.nodeName();
         if (!node.record().supports(Capability.CONNECTION_TESTS)) {
@@ -40,7 +37,7 @@ record RemoteSource(
                     source,
                     service,
                     name + " runs an older version of Warren",
-                    it -> predictFromOlder(node, it));
+                    new OlderSource(this, node)::checkPath);
         }
         Response response = request(node, source, service.toString());
         WhyDetail detail = response.detail;
@@ -56,60 +53,6 @@ record RemoteSource(
         }
         // Without a node, a problem and its commands would appear to come from this agent.
         return WhyReport.of(detail).foundBy(name);
-    }
-
-    /// An older agent has fixed timeouts, so it can report a failure on a busy host or a slow path.
-    /// Such a report needs a confirmation, unless the destination's node is silent here too.
-    private PathState predictFromOlder(Member older, Connection connection) throws IOException {
-        PathState path = askOlder(older, connection);
-        Member destination = connection.to().node();
-        if (path.fault() == null
-                || (destination != null
-                        && !client.echoes(destination, 0, DiagnosticClient.PING_TIMEOUT))) {
-            return path;
-        }
-        if (roundTrip(older, destination).compareTo(OLDER_LIMIT) < 0) {
-            return askOlder(older, connection);
-        }
-        return path.blamesTimeouts() ? retest(path, older, destination) : path;
-    }
-
-    /// An older agent checks only the path between two addresses.
-    private PathState askOlder(Member older, Connection connection) throws IOException {
-        String to =
-                Objects.toString(
-                        connection.to().address(), targets.nodeId(connection.to()).toString());
-        Response response = request(older, connection.from(), to);
-        return response.detail == null
-                ? response.path
-                : PathState.fromOlder(older.record().name(), response.detail);
-    }
-
-    /// Estimates the round trip between two nodes from this node's round trips to both.
-    ///
-    /// @param destination null for this node
-    private Duration roundTrip(Member older, @Nullable Member destination) {
-        if (destination == null) {
-            return client.roundTrip(older);
-        }
-        return destination.id().equals(older.id())
-                ? Duration.ZERO
-                : client.roundTrip(older).plus(client.roundTrip(destination));
-    }
-
-    /// Lets the destination's node test the tunnel, with timeouts that follow the round trip.
-    private PathState retest(PathState path, Member older, @Nullable Member destination)
-            throws IOException {
-        if (destination != null && !destination.record().supports(Capability.CONNECTION_TESTS)) {
-            return path.withoutTimeouts(PathProblems.tooSlowForOlder(older.record().name()));
-        }
-        Target from = targets.node(destination);
-        var to = new Service(older.id().toString(), Ports.ALL);
-        WhyReport reverse =
-                destination == null
-                        ? local.test(from, to, /* forMember= */ false)
-                        : test(destination, from, to);
-        return reverse.isGood() ? path.withoutTimeouts(null) : path;
     }
 
     /// For a source whose node cannot try its connections. Rules and ports are checked from here.
@@ -142,9 +85,9 @@ record RemoteSource(
 
     /// @param detail null if the node does not answer
     /// @param path explains why the node does not answer
-    private record Response(@Nullable WhyDetail detail, PathState path) {}
+    record Response(@Nullable WhyDetail detail, PathState path) {}
 
-    private Response request(Member node, Target source, String to) throws IOException {
+    Response request(Member node, Target source, String to) throws IOException {
         var request =
                 MemberQuestion.about(
                         MemberQuestion.Ask.WHY, Objects.toString(source.workload(), ""), to);

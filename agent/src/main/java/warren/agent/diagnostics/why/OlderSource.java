@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Ports;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.cluster.node.Capability;
+import warren.cluster.node.Member;
+
+/// Checks a path that starts on a node whose agent is too old to try connections. Thread-safe.
+record OlderSource(RemoteSource remote, Member older) {
+    /// The timeouts of an older agent are fixed, and may expire from this round trip on.
+    private static final Duration OLDER_LIMIT = Duration.ofMillis(400);
+
+    /// An older agent has fixed timeouts, so it can report a failure on a busy host or a slow path.
+    /// Such a report needs a confirmation, unless the destination's node is silent here too.
+    PathState checkPath(Connection connection) throws IOException {
+        PathState path = ask(connection);
+        Member destination = connection.to().node();
+        if (path.fault() == null
+                || (destination != null
+                        && !remote.client()
+                                .echoes(destination, 0, DiagnosticClient.PING_TIMEOUT))) {
+            return path;
+        }
+        if (roundTrip(destination).compareTo(OLDER_LIMIT) < 0) {
+            return ask(connection);
+        }
+        return path.blamesTimeouts() ? retest(path, destination) : path;
+    }
+
+    /// An older agent checks only the path between two addresses.
+    private PathState ask(Connection connection) throws IOException {
+        String to =
+                Objects.toString(
+                        connection.to().address(),
+                        remote.targets().nodeId(connection.to()).toString());
+        RemoteSource.Response response = remote.request(older, connection.from(), to);
+        return response.detail() == null
+                ? response.path()
+                : PathState.fromOlder(older.record().name(), response.detail());
+    }
+
+    /// Estimates the round trip between two nodes from this node's round trips to both.
+    ///
+    /// @param destination null for this node
+    private Duration roundTrip(@Nullable Member destination) {
+        if (destination == null) {
+            return remote.client().roundTrip(older);
+        }
+        return destination.id().equals(older.id())
+                ? Duration.ZERO
+                : remote.client().roundTrip(older).plus(remote.client().roundTrip(destination));
+    }
+
+    /// Lets the destination's node test the tunnel, with timeouts that follow the round trip.
+    private PathState retest(PathState path, @Nullable Member destination) throws IOException {
+        if (destination != null && !destination.record().supports(Capability.CONNECTION_TESTS)) {
+            return path.withoutTimeouts(PathProblems.tooSlowForOlder(older.record().name()));
+        }
+        Target from = remote.targets().node(destination);
+        var to = new Service(older.id().toString(), Ports.ALL);
+        WhyReport reverse =
+                destination == null
+                        ? remote.local().test(from, to, /* forMember= */ false)
+                        : remote.test(destination, from, to);
+        return reverse.isGood() ? path.withoutTimeouts(null) : path;
+    }
+}
