@@ -58,6 +58,11 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
             return connection.isolation() != null || refusal() != null;
         }
 
+        /// Whether a rule refuses pings, or the destination has a rule that could not be read.
+        boolean mayRefusePings() {
+            return !admitsPing && (rule != null || unasked != null);
+        }
+
         /// Whether there is a rule that is known to admit the connection.
         boolean admits() {
             return rule != null && rule.state() == Step.State.GOOD;
@@ -83,7 +88,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
             Target to = connection.to();
             return new State(
                     null,
-                    false,
+                    !hasRule,
                     null,
                     null,
                     null,

@@ -67,8 +67,13 @@ class OlderSourceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10.100.0.2, NO_PATH", "10.100.0.3, UNKNOWN"})
-    void onlyTheDestinationMayMerelyIgnorePings(String silent, Attempt.Outcome expected) {
+    @CsvSource({
+        "10.100.0.2, false, NO_PATH",
+        "10.100.0.3, false, UNKNOWN",
+        "10.100.0.2, true, UNKNOWN"
+    })
+    void silentSourceIsCutOffOnlyIfItsPingShouldHavePassed(
+            String silent, boolean ruleUnknown, Attempt.Outcome expected) {
         IpAddress address = IpAddress.parse("10.100.0.3");
         var connection =
                 new Connection(
@@ -90,7 +95,16 @@ class OlderSourceTest {
                 PathVerdict.predicted(
                         connection,
                         Reply.notTried("a is older"),
-                        PortChecks.State.NOTHING_KNOWN,
+                        ruleUnknown
+                                ? new PortChecks.State(
+                                        null,
+                                        false,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        PathProblems.ruleUnknown(connection.to()))
+                                : PortChecks.State.NOTHING_KNOWN,
                         path);
 
         assertEquals(expected, verdict.decide().outcome());
