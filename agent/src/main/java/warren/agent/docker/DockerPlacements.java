@@ -32,16 +32,16 @@ record DockerPlacements(
     /// See [DockerEngine#placement]. A running container that matches only by its service or by an
     /// alias on another network comes last, because it may belong to an unrelated project.
     Placement find(String name) {
-        Predicate<String> isWanted =
-                it -> NameText.spellings(name).stream().anyMatch(it::equalsIgnoreCase);
+        List<String> spellings = NameText.spellings(name);
+        Predicate<String> isWanted = it -> spellings.stream().anyMatch(it::equalsIgnoreCase);
         List<Placement> found =
                 running.get().stream()
                         .filter(it -> allNames(it.container()).anyMatch(isWanted))
                         .flatMap(it -> Stream.ofNullable(describe(it, isWanted)))
                         .toList();
         return found.stream()
-                .filter(it -> name.equals(it.name()) || it.kind() == Placement.Kind.SIDECAR)
-                .min(Comparator.comparing(it -> !name.equals(it.name())))
+                .filter(it -> !it.mayBeUnrelated(name))
+                .min(Comparator.comparing(it -> !spellings.contains(it.name())))
                 .or(() -> findExited(isWanted))
                 .or(() -> found.stream().findFirst())
                 .orElse(Placement.NONE);

@@ -3,6 +3,7 @@ package warren.control.api;
 
 import org.jspecify.annotations.Nullable;
 import warren.control.Message;
+import warren.control.text.NameText;
 
 /// Describes a container that Warren's DNS does not know by the name that a user has given.
 ///
@@ -17,6 +18,20 @@ public record Placement(
 
     public Placement(Kind kind, @Nullable String owner, @Nullable State state) {
         this(kind, owner, state, null);
+    }
+
+    /// Whether the container has exited, for good or until Docker restarts it.
+    public boolean hasExited() {
+        return state == State.STOPPED || state == State.RESTARTING;
+    }
+
+    /// Whether this running container matches `wanted` only by its service or by an alias. A
+    /// service of any Compose project on a node can be called `db`, for example.
+    public boolean mayBeUnrelated(String wanted) {
+        return !hasExited()
+                && kind != Kind.SIDECAR
+                && name != null
+                && NameText.spellings(wanted).stream().noneMatch(name::equalsIgnoreCase);
     }
 
     /// Whose network namespace the container uses. With `UNKNOWN`, only the state says whether the

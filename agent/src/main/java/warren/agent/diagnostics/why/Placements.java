@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.problem.NameList;
@@ -71,8 +72,8 @@ public record Placements(
         List<RefusalDetail> unusable = new ArrayList<>();
         var replies = new ArrayList<>(askAll(name).entrySet());
         replies.sort(Comparator.comparing(it -> state(it.getValue())));
-        if (replies.stream().anyMatch(it -> hasExited(it.getValue()))) {
-            replies.removeIf(it -> mayBeUnrelated(it.getValue(), name));
+        if (replies.stream().anyMatch(it -> it.getValue().hasExited())) {
+            replies.removeIf(it -> it.getValue().mayBeUnrelated(name));
         }
         for (Map.Entry<Target, Placement> each : replies) {
             Placement placement = each.getValue();
@@ -103,19 +104,6 @@ public record Placements(
                                         !it.isNode()
                                                 && targets.nodeId(it).equals(targets.nodeId(node)))
                         .toList();
-    }
-
-    private static boolean hasExited(Placement placement) {
-        return placement.state() == Placement.State.STOPPED
-                || placement.state() == Placement.State.RESTARTING;
-    }
-
-    /// A service of any Compose project on a node can be called `db`.
-    static boolean mayBeUnrelated(Placement placement, String wanted) {
-        return !hasExited(placement)
-                && placement.kind() != Placement.Kind.SIDECAR
-                && placement.name() != null
-                && !placement.name().equalsIgnoreCase(NameText.plain(wanted));
     }
 
     private static Placement.State state(Placement placement) {
@@ -182,7 +170,12 @@ public record Placements(
                                     + " on a Warren network, without `network_mode: none`");
             case RUNNING ->
                     unattached
-                            .fix(connect(wanted, placement, node, network))
+                            .fix(
+                                    connect(
+                                            owner,
+                                            placement.mayBeUnrelated(wanted) ? service : null,
+                                            node,
+                                            network))
                             .fix(
                                     "in Compose, add the network to the service's `networks`, and recreate the service");
             case ALIAS_MISSING ->
@@ -201,18 +194,14 @@ public record Placements(
         };
     }
 
-    private static Remedy connect(String wanted, Placement placement, String node, String network) {
-        String name = Objects.requireNonNullElse(placement.name(), wanted);
-        String owner = Objects.requireNonNullElse(placement.owner(), name);
-        if (!mayBeUnrelated(placement, wanted)) {
-            return PathProblems.connect("connect " + owner + " on " + node, network, owner, null);
-        }
-        String alias = NameText.plain(wanted);
-        return PathProblems.connect(
-                "if you mean this container by " + alias + ", connect it on " + node,
-                network,
-                owner,
-                alias);
+    /// @param alias the name that the container must get; null if it has that name already
+    private static Remedy connect(
+            String container, @Nullable String alias, String node, String network) {
+        String advice =
+                alias == null
+                        ? "connect " + container + " on " + node
+                        : "if you mean this container by " + alias + ", connect it on " + node;
+        return PathProblems.connect(advice, network, container, alias);
     }
 
     /// Tells the user why the report is about `owner`.
