@@ -143,11 +143,10 @@ public record ConnectionResolver(
                     List.of(), null, List.of(note + ", which no node owns", REMOVE_HOSTS_ENTRY));
         }
         List<Target> found = targets.find(pinned.toString());
-        boolean nameless = found.getFirst().name().equals(pinned.toString());
         return new Destinations(
                 connections(source, found, service),
                 null,
-                nameless
+                found.getFirst().isNameless()
                         ? List.of(note, "if the address is outdated, " + REMOVE_HOSTS_ENTRY)
                         : List.of(note));
     }

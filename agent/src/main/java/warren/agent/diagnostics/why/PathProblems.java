@@ -307,9 +307,12 @@ public final class PathProblems {
     static Diagnosis uninspected(Target to) {
         return ProblemCode.CONTAINER_UNREACHABLE
                 .of("the agent of " + to.nodeName() + " cannot be asked about " + to.name())
-                .fix(
-                        "check the agent on " + to.nodeName() + ", and then try again",
-                        "warren status");
+                .fix(checkAgent(to));
+    }
+
+    private static Remedy checkAgent(Target end) {
+        return Remedy.of(
+                "check the agent on " + end.nodeName() + ", and then try again", "warren status");
     }
 
     /// For a device whose gateway has tried the connection in its place.
@@ -334,7 +337,7 @@ public final class PathProblems {
                                                 to.name() + portSuffix(connection.ports()))))
                 : unanswered
                         .because("the agent of " + to.nodeName() + " does not answer either")
-                        .fix("check the agent on " + to.nodeName(), "warren status");
+                        .fix(checkAgent(to));
     }
 
     static Diagnosis tooSlowForOlder(String node) {

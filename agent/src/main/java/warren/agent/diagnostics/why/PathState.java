@@ -210,7 +210,9 @@ record PathState(
                 silence,
                 connected,
                 untested,
-                faults.stream().filter(it -> !hasFailedTunnel() && !isFromTimeout(it)).toList(),
+                hasFailedTunnel()
+                        ? List.of()
+                        : faults.stream().filter(it -> !isFromTimeout(it)).toList(),
                 others.stream().filter(it -> !isFromTimeout(it)).toList(),
                 unrelated,
                 checks.stream().filter(it -> !it.isBad()).toList());

@@ -54,7 +54,8 @@ record Service(String name, Ports ports) {
 
     /// Whether the text has the form `NAME:PORT`.
     static boolean hasPort(String text) {
-        return text.matches("[\\w.-]+:[0-9]+(/[A-Za-z]+)?");
+        Matcher parts = WITH_PORT.matcher(text);
+        return parts.matches() && parts.group(3).matches(":[0-9]+");
     }
 
     private static String withoutUrl(Matcher url) {

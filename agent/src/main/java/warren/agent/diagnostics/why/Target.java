@@ -21,6 +21,11 @@ public record Target(
         return isNode ? null : address;
     }
 
+    /// Whether no container is known at the address, which then stands in for the name.
+    boolean isNameless() {
+        return address != null && name.equals(address.toString());
+    }
+
     Target at(IpAddress other) {
         return new Target(name, nodeName, node, other, isNode);
     }
