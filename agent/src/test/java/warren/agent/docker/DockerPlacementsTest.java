@@ -101,6 +101,7 @@ class DockerPlacementsTest {
 
         run("db", "", "False", "bridged", "db");
         assertEquals("db", placements.find("db").name());
+        assertEquals("db", placements.find("DB.warren.internal").name());
     }
 
     @Test

@@ -70,12 +70,7 @@ public record Placements(
     Found find(String name, String network) throws RefusedException {
         List<Target> owners = new ArrayList<>();
         List<RefusalDetail> unusable = new ArrayList<>();
-        var replies = new ArrayList<>(askAll(name).entrySet());
-        replies.sort(Comparator.comparing(it -> state(it.getValue())));
-        if (replies.stream().anyMatch(it -> it.getValue().hasExited())) {
-            replies.removeIf(it -> it.getValue().mayBeUnrelated(name));
-        }
-        for (Map.Entry<Target, Placement> each : replies) {
+        for (Map.Entry<Target, Placement> each : ranked(askAll(name), name)) {
             Placement placement = each.getValue();
             if (placement.kind() != Placement.Kind.UNKNOWN || placement.state() != null) {
                 List<Target> found = owners(placement, each.getKey());
@@ -86,6 +81,16 @@ public record Placements(
             }
         }
         return new Found(owners, unusable);
+    }
+
+    /// The replies of the nodes, the likeliest to matter first. If a container with the name has
+    /// exited, running containers that may belong to another project are left out.
+    static <N> List<Map.Entry<N, Placement>> ranked(Map<N, Placement> replies, String name) {
+        boolean anyExited = replies.values().stream().anyMatch(Placement::hasExited);
+        return replies.entrySet().stream()
+                .filter(it -> !anyExited || !it.getValue().mayBeUnrelated(name))
+                .sorted(Comparator.comparing(it -> state(it.getValue())))
+                .toList();
     }
 
     private List<Target> owners(Placement placement, Target node) throws RefusedException {

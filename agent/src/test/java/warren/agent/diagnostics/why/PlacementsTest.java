@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,29 @@ public class PlacementsTest {
                         .remedies()
                         .getFirst()
                         .command());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STOPPED, blog-db-1, a",
+        "STOPPED, DB, b a",
+        "RESTARTING, db, a b",
+        "PAUSED, blog-db-1, a b"
+    })
+    void ranksTheRepliesOfAllNodes(Placement.State onA, String runsOnB, String nodes) {
+        Map<String, Placement> replies =
+                Map.of(
+                        "a", new Placement(Placement.Kind.OTHER, null, onA, "shop-db-1"),
+                        "b",
+                                new Placement(
+                                        Placement.Kind.OTHER,
+                                        null,
+                                        Placement.State.RUNNING,
+                                        runsOnB));
+
+        assertEquals(
+                List.of(nodes.split(" ")),
+                Placements.ranked(replies, "db").stream().map(Map.Entry::getKey).toList());
     }
 
     @Test
