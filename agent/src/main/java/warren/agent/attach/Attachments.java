@@ -475,11 +475,12 @@ public final class Attachments implements AddressPool, Feature {
     }
 
     /// Undoes [#attachLink]. Returns before the ruleset is updated, which is safe because a deleted
-    /// link sends nothing.
+    /// link sends nothing. On return, this node's DNS no longer counts the container as attached.
     public void detachLink(String name) throws IOException {
         reconciler.runEvenIfLate(
                 () -> {
                     boolean _ = call(() -> containers.detach(name));
+                    step.publishNames();
                     reconciler.wake();
                 });
     }

@@ -65,6 +65,11 @@ public final class ContainerStep {
         return changed;
     }
 
+    /// Makes DNS follow the map's containers at once, without the work of a pass.
+    public void publishNames() {
+        names.publish();
+    }
+
     void serveDns() {
         publish();
         names.serve();

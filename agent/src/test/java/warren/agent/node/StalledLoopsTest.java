@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.attach.Attachments;
 import warren.agent.container.ContainerNames;
+import warren.agent.dns.DnsHeader;
+import warren.agent.dns.DnsQuery;
+import warren.agent.host.MemoryDns;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.Finding;
@@ -76,6 +80,27 @@ class StalledLoopsTest {
         agents.pass(Duration.ofSeconds(1));
 
         assertEquals(Map.of(), attachments.reserved());
+    }
+
+    /// With Docker's own networks, DNS has changed when `docker network disconnect` returns.
+    @Test
+    void aDisconnectedContainerLeavesDnsBeforeTheNextPass() throws IOException {
+        agents.pass(Duration.ofSeconds(2));
+        assertTrue(resolvesInContainer("b"));
+        assertTrue(a.resolve("a").contains(a.container().toString()));
+
+        a.daemon().running().components().dataPlane.attachments.detachLink("a");
+        stall(true, "reconcile");
+
+        assertFalse(resolvesInContainer("b"));
+        assertFalse(a.resolve("a").contains(a.container().toString()));
+    }
+
+    private boolean resolvesInContainer(String name) {
+        DnsQuery query = DnsQuery.of(name, DnsQuery.A, false);
+        byte[] response =
+                a.host().dns().answer(query, List.of(a.container()), MemoryDns::noUpstream).join();
+        return DnsHeader.answerCount(response) > 0;
     }
 
     @Test
