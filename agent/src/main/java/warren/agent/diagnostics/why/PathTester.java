@@ -69,7 +69,7 @@ public record PathTester(
         }
         TransferTester.Result transfers =
                 new TransferTester(map, tester, reply, facts.path)
-                        .test(admitsPing(connection, facts.port), facts.isOpen(connection));
+                        .test(facts.port.admitsPing(), facts.isOpen(connection));
         Diagnosis stall =
                 transfers.stall() == null && facts.pings && isDevice(connection.from())
                         ? facts.path.fault(ProblemCode.DEVICE_UNREACHABLE)
@@ -92,7 +92,9 @@ public record PathTester(
         Member peer = connection.to().node();
         // Without a port, the access rule decides what to send.
         PortChecks.State rule =
-                connection.hasPort() ? PortChecks.State.NOTHING_KNOWN : ports.check(connection);
+                connection.hasPort()
+                        ? PortChecks.State.unchecked(ports.hasRule(connection))
+                        : ports.check(connection);
         boolean doubtful =
                 peer != null
                         && (client.isSilent(peer) || map.get().tunnelHealth(peer.id()).isFailure());
@@ -124,9 +126,7 @@ public record PathTester(
         if (first.reply.is(Reply.Kind.TIMED_OUT) || first.reply.is(Reply.Kind.REJECTED)) {
             return secondAttempt(tester, first);
         }
-        if (connection.isUdp()
-                && !isDevice(connection.from())
-                && admitsPing(connection, first.port)) {
+        if (connection.isUdp() && !isDevice(connection.from()) && first.port.admitsPing()) {
             return new Facts(first.reply, first.port, first.path, pings(tester));
         }
         if (isDevice(connection.from()) && onlyLosesSomePackets(connection, first.path)) {
@@ -208,10 +208,6 @@ public record PathTester(
                 && !connection.isUdp()
                 && !ports.hasRule(connection)
                 && Names.COMMON_NETWORK.equals(connection.network());
-    }
-
-    private boolean admitsPing(Connection connection, PortChecks.State port) {
-        return port.admitsPing() || !ports.hasRule(connection);
     }
 
     /// Chooses what to send, and sends it.

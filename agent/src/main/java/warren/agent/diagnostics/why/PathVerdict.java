@@ -159,7 +159,7 @@ record PathVerdict(
         return silent != null
                 && silent.line().contains("(" + connection.from().address() + ")")
                 && !connection.from().nodeName().equals(connection.to().nodeName())
-                && !port.mayRefusePings();
+                && port.admitsPing();
     }
 
     private @Nullable Diagnosis atDestination(@Nullable Diagnosis problem) {

@@ -25,6 +25,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
     /// See [PortDetail] for the other components.
     ///
     /// @param rule null if the destination has no rule
+    /// @param admitsPing false if a rule refuses pings, or if the destination's rule was not read
     /// @param unasked null unless the destination's node has not answered
     record State(
             @Nullable CheckResult rule,
@@ -34,7 +35,10 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
             @Nullable Diagnosis closed,
             @Nullable Diagnosis overloaded,
             @Nullable Diagnosis unasked) {
-        static final State NOTHING_KNOWN = new State(null, false, null, null, null, null, null);
+        /// The state of a destination whose node was not asked.
+        static State unchecked(boolean hasRule) {
+            return new State(null, !hasRule, null, null, null, null, null);
+        }
 
         /// What the reply to another source shows about a destination without a rule.
         static State seenFromOutside(Connection connection, Reply reply) {
@@ -58,11 +62,6 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
             return connection.isolation() != null || refusal() != null;
         }
 
-        /// Whether a rule refuses pings, or the destination has a rule that could not be read.
-        boolean mayRefusePings() {
-            return !admitsPing && (rule != null || unasked != null);
-        }
-
         /// Whether there is a rule that is known to admit the connection.
         boolean admits() {
             return rule != null && rule.state() == Step.State.GOOD;
@@ -80,7 +79,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
         if (connection.isolation() != null
                 || (!hasRule && !connection.hasPort())
                 || (node != null && !node.record().supports(Capability.ACCESS_RULES))) {
-            return State.NOTHING_KNOWN;
+            return State.unchecked(hasRule);
         }
 
         PortDetail detail = ask(connection);
@@ -99,7 +98,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
         Integer port = detail.admittedPort();
         return new State(
                 hasRule || rule.isBad() ? rule : null,
-                detail.admitsPing(),
+                detail.admitsPing() || !hasRule,
                 port != null && port > 0 && port <= Ports.ALL.last() ? port : null,
                 detail.listener(),
                 detail.closed(),

@@ -104,7 +104,7 @@ class OlderSourceTest {
                                         null,
                                         null,
                                         PathProblems.ruleUnknown(connection.to()))
-                                : PortChecks.State.NOTHING_KNOWN,
+                                : PortChecks.State.unchecked(false),
                         path);
 
         assertEquals(expected, verdict.decide().outcome());

@@ -104,7 +104,7 @@ class PathVerdictTest {
         return new PathVerdict(
                         connection(null),
                         reply,
-                        PortChecks.State.NOTHING_KNOWN,
+                        PortChecks.State.unchecked(false),
                         path,
                         false,
                         large ? null : PathProblems.blackHole("b", 1420, true),

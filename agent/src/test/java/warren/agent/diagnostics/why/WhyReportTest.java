@@ -26,7 +26,7 @@ class WhyReportTest {
                 new PathVerdict(
                         PathVerdictTest.connection(null),
                         reply,
-                        PortChecks.State.NOTHING_KNOWN,
+                        PortChecks.State.unchecked(false),
                         PathState.WORKING,
                         false,
                         null,
