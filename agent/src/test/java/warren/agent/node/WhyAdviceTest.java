@@ -113,13 +113,14 @@ class WhyAdviceTest {
         }
     }
 
-    @Test
-    void saysThatThePortBelongsToTheDestination() {
-        var swapped = new WhyRequest("db:5432", "web");
+    @ParameterizedTest
+    @CsvSource({"db:5432", "db:53/udp", "[fd00::1]:80"})
+    void saysThatThePortBelongsToTheDestination(String source) {
+        var swapped = new WhyRequest(source, "web");
         var refused =
                 assertThrows(RefusedException.class, () -> b.daemon().call(Routes.WHY, swapped));
 
-        assertEquals("the source db:5432 cannot have a port", refused.problem().error());
+        assertEquals("the source " + source + " cannot have a port", refused.problem().error());
     }
 
     @ParameterizedTest

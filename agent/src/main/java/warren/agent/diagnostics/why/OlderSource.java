@@ -11,7 +11,7 @@ import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 
 /// Checks a path that starts on a node whose agent is too old to try connections. Thread-safe.
-record OlderSource(RemoteSource remote, Member older) {
+record OlderSource(WhyRequests requests, Member older) {
     /// The timeouts of an older agent are fixed, and may expire from this round trip on.
     private static final Duration OLDER_LIMIT = Duration.ofMillis(400);
 
@@ -22,7 +22,7 @@ record OlderSource(RemoteSource remote, Member older) {
         Member destination = connection.to().node();
         if (path.fault() == null
                 || (destination != null
-                        && !remote.client()
+                        && !requests.client()
                                 .echoes(destination, 0, DiagnosticClient.PING_TIMEOUT))) {
             return path;
         }
@@ -37,8 +37,8 @@ record OlderSource(RemoteSource remote, Member older) {
         String to =
                 Objects.toString(
                         connection.to().address(),
-                        remote.targets().nodeId(connection.to()).toString());
-        RemoteSource.Response response = remote.request(older, connection.from(), to);
+                        requests.targets().nodeId(connection.to()).toString());
+        WhyRequests.Response response = requests.send(older, connection.from(), to);
         return response.detail() == null
                 ? response.path()
                 : PathState.fromOlder(older.record().name(), response.detail());
@@ -49,11 +49,11 @@ record OlderSource(RemoteSource remote, Member older) {
     /// @param destination null for this node
     private Duration roundTrip(@Nullable Member destination) {
         if (destination == null) {
-            return remote.client().roundTrip(older);
+            return requests.client().roundTrip(older);
         }
         return destination.id().equals(older.id())
                 ? Duration.ZERO
-                : remote.client().roundTrip(older).plus(remote.client().roundTrip(destination));
+                : requests.client().roundTrip(older).plus(requests.client().roundTrip(destination));
     }
 
     /// Lets the destination's node test the tunnel, with timeouts that follow the round trip.
@@ -61,12 +61,12 @@ record OlderSource(RemoteSource remote, Member older) {
         if (destination != null && !destination.record().supports(Capability.CONNECTION_TESTS)) {
             return path.withoutTimeouts(PathProblems.tooSlowForOlder(older.record().name()));
         }
-        Target from = remote.targets().node(destination);
+        Target from = requests.targets().node(destination);
         var to = new Service(older.id().toString(), Ports.ALL);
         WhyReport reverse =
                 destination == null
-                        ? remote.local().test(from, to, /* forMember= */ false)
-                        : remote.test(destination, from, to);
-        return reverse.isGood() ? path.withoutTimeouts(null) : path;
+                        ? requests.local().test(from, to, /* forMember= */ false)
+                        : requests.send(destination, from, to.toString()).report(from.nodeName());
+        return reverse != null && reverse.isGood() ? path.withoutTimeouts(null) : path;
     }
 }

@@ -31,7 +31,9 @@ public final class PathExplainer {
         this.resolver = resolver;
         this.placements = placements;
         this.local = new LocalSource(resolver, tester);
-        this.remote = new RemoteSource(tester.client(), targets, resolver, tester.ports(), local);
+        this.remote =
+                new RemoteSource(
+                        new WhyRequests(tester.client(), targets, local), resolver, tester.ports());
     }
 
     /// One request to the node of a source.
