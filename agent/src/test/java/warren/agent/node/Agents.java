@@ -291,11 +291,13 @@ final class Agents implements AutoCloseable {
 
         /// The IPv4 addresses that a container on this machine gets for a name.
         String resolve(String wanted) {
+            return resolve(NodeNetwork.GATEWAY_IPV4, wanted);
+        }
+
+        String resolve(IpAddress client, String wanted) {
             DnsQuery query = DnsQuery.parse(Dns.query(wanted, "A"), false);
             return Dns.read(
-                    host.dns()
-                            .answer(query, List.of(NodeNetwork.GATEWAY_IPV4), MemoryDns::noUpstream)
-                            .join());
+                    host.dns().answer(query, List.of(client), MemoryDns::noUpstream).join());
         }
 
         /// Adds names for this node's addresses, prefixes and keys.

@@ -20,9 +20,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.attach.Attachments;
 import warren.agent.container.ContainerNames;
-import warren.agent.dns.DnsHeader;
-import warren.agent.dns.DnsQuery;
-import warren.agent.host.MemoryDns;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.Finding;
@@ -86,21 +83,15 @@ class StalledLoopsTest {
     @Test
     void aDisconnectedContainerLeavesDnsBeforeTheNextPass() throws IOException {
         agents.pass(Duration.ofSeconds(2));
-        assertTrue(resolvesInContainer("b"));
+        String other = a.resolve(a.container(), "b");
+        assertTrue(other.startsWith("10."), other);
         assertTrue(a.resolve("a").contains(a.container().toString()));
 
         a.daemon().running().components().dataPlane.attachments.detachLink("a");
         stall(true, "reconcile");
 
-        assertFalse(resolvesInContainer("b"));
+        assertFalse(a.resolve(a.container(), "b").contains(other));
         assertFalse(a.resolve("a").contains(a.container().toString()));
-    }
-
-    private boolean resolvesInContainer(String name) {
-        DnsQuery query = DnsQuery.of(name, DnsQuery.A, false);
-        byte[] response =
-                a.host().dns().answer(query, List.of(a.container()), MemoryDns::noUpstream).join();
-        return DnsHeader.answerCount(response) > 0;
     }
 
     @Test
