@@ -116,6 +116,12 @@ public final class Machine implements AutoCloseable {
         sh("umask 077; cat >'" + absolute + "'", text);
     }
 
+    /// Makes `eth0` send single packets with complete checksums, as a wire carries them. With
+    /// offloads, a filter on the way takes a batch of datagrams for one large packet.
+    public void disableTransmitOffloads() {
+        sh("ethtool -K eth0 tx off");
+    }
+
     /// Sets an environment variable for programs started from now on.
     public void export(String variable, String value) {
         environment.put(variable, value);

@@ -317,7 +317,7 @@ final class FastPathTest {
     @Test
     @Order(5)
     void aContainerCanForwardWhatItReceives() {
-        a.machine().sh("ethtool -K eth0 tx off");
+        a.machine().disableTransmitOffloads();
         a.inContainer("cz", "sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
         a.inContainer(
                         "cz",

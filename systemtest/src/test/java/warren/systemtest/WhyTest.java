@@ -173,8 +173,7 @@ final class WhyTest {
     void aLinkLosesLargePackets() {
         Paths.await(a, "b", "direct");
         Paths.await(b, "a", "direct");
-        // With offloads, the bridge would take a batch of datagrams for one large packet.
-        List.of(a, b, c).forEach(node -> node.machine().sh("ethtool -K eth0 tx off"));
+        List.of(a, b, c).forEach(node -> node.machine().disableTransmitOffloads());
         lan.bridge()
                 .sh(
                         "nft 'table bridge own { chain own { type filter hook forward priority 0;"

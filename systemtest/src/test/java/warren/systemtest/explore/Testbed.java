@@ -34,9 +34,6 @@ final class Testbed implements AutoCloseable {
     /// Leads nowhere. Without a default route, a node could not leak plaintext.
     private static final String GATEWAY = "10.9.0.254";
 
-    /// Filters must see packets as a wire carries them, not in batches.
-    private static final String NO_OFFLOADS = "ethtool -K eth0 tx off";
-
     private final Lan internet = new Lan();
     private final List<Office> offices = new ArrayList<>();
     private final Map<String, Site> sites = new LinkedHashMap<>();
@@ -81,10 +78,10 @@ final class Testbed implements AutoCloseable {
                             "10." + number + ".0.1");
         }
         sites.put(node.name(), site);
+        site.machine().disableTransmitOffloads();
         site.machine()
                 .sh(
-                        NO_OFFLOADS
-                                + "; rm -f /etc/resolv.conf; echo nameserver "
+                        "rm -f /etc/resolv.conf; echo nameserver "
                                 + site.gateway()
                                 + " >/etc/resolv.conf");
         site.configure(node);
@@ -111,7 +108,7 @@ final class Testbed implements AutoCloseable {
     Laptop laptop(String name) {
         Machine machine = internet.machine(name, 101 + laptops.size());
         laptops.put(name, machine);
-        machine.sh(NO_OFFLOADS);
+        machine.disableTransmitOffloads();
         return new Laptop(machine);
     }
 
