@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -304,7 +305,8 @@ final class SimulatedPaths {
         if (!finder.snapshot().equals(snapshot)
                 || snapshot.paths().values().stream().anyMatch(it -> it.switchTo() != null)) {
             observe(); // a pass reads the device before and after it writes
-            finder.snapshot().paths().forEach(this::choose);
+            // Sorted, because the order of an immutable map differs between JVMs.
+            new TreeMap<>(finder.snapshot().paths()).forEach(this::choose);
             observe();
         }
         snapshot = finder.snapshot();
