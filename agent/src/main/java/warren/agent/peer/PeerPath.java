@@ -168,7 +168,7 @@ final class PeerPath {
         if (activity.observe(state, endpoint, now, nowNanos)) {
             everReceived = true;
             lost = broken;
-        } else if (!lost && activity.isUnanswered(nowNanos)) {
+        } else if (!lost && !isOnTrial() && activity.isUnanswered(nowNanos)) {
             lost = true;
             lostNanos = nowNanos;
             startAttempt(isRelayed(), nowNanos);
@@ -257,7 +257,10 @@ final class PeerPath {
     /// Notes that the relay in use is no longer a member. An evicted machine may keep forwarding,
     /// but should not see the traffic. The traffic stays there only while no other relay is usable.
     void relayDeparted(long nowNanos) {
-        if (!broken && !fallbacks.relays().isEmpty() && !fallbacks.relays().contains(current)) {
+        if (!broken
+                && !isOnTrial()
+                && !fallbacks.relays().isEmpty()
+                && !fallbacks.relays().contains(current)) {
             giveUpCurrent(nowNanos);
         }
     }
