@@ -2,19 +2,19 @@
 package warren.agent.peer;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.net.Endpoint;
 
 /// Gives each of a peer's endpoints ten seconds of traffic while no session comes up. This needs no
 /// probe replies: the peer's agent may be down. Pure: time is a parameter.
 final class CandidateRotation {
-    /// Two handshake attempts, `Rekey-Timeout` apart.
-    static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private @Nullable Endpoint candidate;
     private List<Endpoint> candidates = List.of();
-    private long turnNanos;
+
+    /// When the turn began. Means nothing while there is no `candidate`.
+    private PathTime turnAt = new PathTime(0);
+
     private long sentBytes;
 
     /// Whether anything has been sent during this turn.
@@ -25,10 +25,10 @@ final class CandidateRotation {
         sentBytes = sent;
     }
 
-    void startTurn(Endpoint endpoint, List<Endpoint> all, long nowNanos) {
+    void startTurn(Endpoint endpoint, List<Endpoint> all, PathTime now) {
         candidate = endpoint;
         candidates = all;
-        turnNanos = nowNanos;
+        turnAt = now;
         used = false;
     }
 
@@ -40,7 +40,7 @@ final class CandidateRotation {
     ///
     /// @param works whether `current` is presumed to work
     /// @param all best first, and not empty
-    @Nullable Endpoint next(Endpoint current, boolean works, List<Endpoint> all, long nowNanos) {
+    @Nullable Endpoint next(Endpoint current, boolean works, List<Endpoint> all, PathTime now) {
         if (candidate == null) { // an inherited or roamed endpoint gets its turn first
             return current;
         }
@@ -48,9 +48,9 @@ final class CandidateRotation {
             return works && all.contains(current) ? current : all.getFirst();
         }
         if (!used) {
-            turnNanos = nowNanos;
+            turnAt = now;
         }
-        return nowNanos - turnNanos < TURN_NANOS
+        return now.since(turnAt) < Timings.CANDIDATE_TURN
                 ? null
                 : all.get((all.indexOf(candidate) + 1) % all.size());
     }

@@ -19,31 +19,31 @@ final class CheckBudget {
 
     private boolean congested;
 
-    void update(Collection<Peer> peers, long nowNanos) {
+    void update(Collection<Peer> peers, PathTime now) {
         int count = 0;
         for (Peer peer : peers) {
-            count += peer.health().pace().isCongested(nowNanos) ? 1 : 0;
+            count += peer.health().pace().isCongested(now) ? 1 : 0;
         }
         congested = count >= CONGESTED_PEERS;
     }
 
     /// The order in which to call [#take]. A path without congestion may have a fault that another
     /// path would avoid, so it comes first. The others take turns.
-    static Comparator<Peer> order(long nowNanos) {
-        return Comparator.comparing((Peer peer) -> peer.health().pace().isCongested(nowNanos))
-                .thenComparingLong(peer -> peer.health().pace().lastRoundNanos() - nowNanos);
+    static Comparator<Peer> order(PathTime now) {
+        return Comparator.comparing((Peer peer) -> peer.health().pace().isCongested(now))
+                .thenComparing(peer -> peer.health().pace().lastRoundAt());
     }
 
     /// Returns the round to send now; null if the check has to wait.
-    @Nullable Round take(Peer peer, TunnelCheck check, long nowNanos) {
+    @Nullable Round take(Peer peer, TunnelCheck check, PathTime now) {
         CheckPace pace = peer.health().pace();
-        Round round = pace.affordableRound(check, nowNanos);
+        Round round = pace.affordableRound(check, now);
         if (round == null) {
             return null;
         }
         // The first ping on a path without congestion usually ends the check.
-        boolean routine = !round.diagnoses() && !pace.isCongested(nowNanos);
+        boolean routine = !round.diagnoses() && !pace.isCongested(now);
         boolean free = !congested || routine || peer.endpoints().entryPoint();
-        return free || shared.take(round.packets(), nowNanos) ? round : null;
+        return free || shared.take(round.packets(), now.nanos()) ? round : null;
     }
 }

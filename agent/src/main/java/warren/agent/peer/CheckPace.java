@@ -18,65 +18,62 @@ final class CheckPace {
     /// The slowdown for a round trip of more than a second, which distance alone rarely causes.
     private static final int CONGESTED_SLOWDOWN = 4;
 
-    /// How long a late reply or a sign of loss counts.
-    private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     /// Enough to find heavy loss on two endpoints, and then one packet a second.
     private final TokenBucket budget = new TokenBucket(400, TimeUnit.SECONDS.toNanos(1));
 
-    /// The length of a round, in multiples of [TunnelCheck#ROUND_NANOS].
+    /// The length of a round, in multiples of [Timings#CHECK_ROUND].
     private int slowdown = 1;
 
     private int ticks;
     private boolean answered;
-    private long lastRoundNanos;
-    private long lossyUntilNanos;
-    private long lateUntilNanos;
+    private PathTime lastRoundAt;
+    private PathTime lossyUntil;
+    private PathTime lateUntil;
 
-    CheckPace(long nowNanos) {
-        this.lastRoundNanos = nowNanos;
-        this.lossyUntilNanos = nowNanos;
-        this.lateUntilNanos = nowNanos;
+    CheckPace(PathTime now) {
+        this.lastRoundAt = now;
+        this.lossyUntil = now;
+        this.lateUntil = now;
     }
 
     /// Notes any reply, even to a check that has ended. Only the latest reply counts, so a stall
     /// that is over, such as a wait for a handshake, leaves no trace.
     void replied(long roundTripNanos) {
-        long needed = Math.ceilDiv(roundTripNanos * 3 / 2, TunnelCheck.ROUND_NANOS);
+        long needed = Math.ceilDiv(roundTripNanos * 3 / 2, Timings.CHECK_ROUND);
         slowdown = Math.clamp(needed, 1, MAX_SLOWDOWN);
         answered = true;
     }
 
     /// Makes the first round of a new check due.
-    void restart(long nowNanos) {
-        if (nowNanos - lastRoundNanos >= MEMORY_NANOS) {
+    void restart(PathTime now) {
+        if (now.since(lastRoundAt) >= Timings.CONGESTION_MEMORY) {
             slowdown = 1;
         }
         ticks = MAX_SLOWDOWN;
         answered = true;
     }
 
-    /// Returns whether the current round is over. Call it every [TunnelCheck#ROUND_NANOS].
-    boolean tick(TunnelCheck check, long nowNanos) {
+    /// Returns whether the current round is over. Call it every [Timings#CHECK_ROUND].
+    boolean tick(TunnelCheck check, PathTime now) {
         ticks = Math.min(ticks + 1, MAX_SLOWDOWN);
         if (!isRoundDue()) {
             return false;
         }
         if (check.showsLoss()) {
-            lossyUntilNanos = nowNanos + MEMORY_NANOS;
+            lossyUntil = now.plus(Timings.CONGESTION_MEMORY);
         }
         if (slowdown >= CONGESTED_SLOWDOWN) {
-            lateUntilNanos = nowNanos + MEMORY_NANOS;
+            lateUntil = now.plus(Timings.CONGESTION_MEMORY);
         }
         return true;
     }
 
-    boolean isCongested(long nowNanos) {
-        return lossyUntilNanos - nowNanos > 0 || isLate(nowNanos);
+    boolean isCongested(PathTime now) {
+        return now.isBefore(lossyUntil) || isLate(now);
     }
 
-    private boolean isLate(long nowNanos) {
-        return lateUntilNanos - nowNanos > 0;
+    private boolean isLate(PathTime now) {
+        return now.isBefore(lateUntil);
     }
 
     boolean isRoundDue() {
@@ -86,27 +83,27 @@ final class CheckPace {
     /// The next round within this peer's budget; null if the check has to wait. On a path that is
     /// lossy but not late, a check without a budget waits only while large packets pass. Otherwise
     /// it continues without bursts, so that a fault on that path is still found in time.
-    @Nullable Round affordableRound(TunnelCheck check, long nowNanos) {
-        if (!isCongested(nowNanos) || budget.take(0, nowNanos)) {
+    @Nullable Round affordableRound(TunnelCheck check, PathTime now) {
+        if (!isCongested(now) || budget.take(0, now.nanos())) {
             return check.plan();
         }
-        boolean waits = check.hasFreshLargeReply() || isLate(nowNanos);
+        boolean waits = check.hasFreshLargeReply() || isLate(now);
         return waits ? null : check.plan().withoutBurst();
     }
 
-    void sent(Round round, long nowNanos) {
-        if (isCongested(nowNanos)) {
-            boolean _ = budget.take(round.packets(), nowNanos);
+    void sent(Round round, PathTime now) {
+        if (isCongested(now)) {
+            boolean _ = budget.take(round.packets(), now.nanos());
         }
         if (!answered) { // the peer may now be unreachable instead of slow
             slowdown = Math.ceilDiv(slowdown, 2);
         }
         ticks = 0;
         answered = false;
-        lastRoundNanos = nowNanos;
+        lastRoundAt = now;
     }
 
-    long lastRoundNanos() {
-        return lastRoundNanos;
+    PathTime lastRoundAt() {
+        return lastRoundAt;
     }
 }

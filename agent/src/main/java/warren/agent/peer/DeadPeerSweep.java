@@ -3,10 +3,8 @@ package warren.agent.peer;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
@@ -22,7 +20,6 @@ import warren.net.Endpoint;
 /// The live nodes share this work: each probes the members between itself and the next live member
 /// on the circle of IDs whose release sweeps too. Confined to the `paths` loop.
 final class DeadPeerSweep {
-    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// A sweep, a repeated handshake and a refutation together take less than 15 s.
     private static final int STEPS = 8;
@@ -39,17 +36,17 @@ final class DeadPeerSweep {
     private final PathFinder.Outbox probes;
     private final Function<NodeId, @Nullable Peer> peers;
     private List<NodeId> assigned = List.of();
-    private long dueNanos;
+    private PathTime dueAt;
 
     // The current sweep.
     private final List<Target> targets = new ArrayList<>();
     private int steps;
     private int step;
 
-    DeadPeerSweep(PathFinder.Outbox probes, Function<NodeId, @Nullable Peer> peers, long nowNanos) {
+    DeadPeerSweep(PathFinder.Outbox probes, Function<NodeId, @Nullable Peer> peers, PathTime now) {
         this.probes = probes;
         this.peers = peers;
-        this.dueNanos = nowNanos;
+        this.dueAt = now;
     }
 
     /// @param members the tunnel's peers, sorted by ID
@@ -77,17 +74,17 @@ final class DeadPeerSweep {
 
     /// Sends the probes that are due. Returns when to call again, or `otherwise` if that is
     /// earlier.
-    long run(long nowNanos, long otherwise) {
+    PathTime run(PathTime now, PathTime otherwise) {
         if (assigned.isEmpty()) {
-            dueNanos = nowNanos + STEP_NANOS;
+            dueAt = now.plus(Timings.SWEEP_STEP);
             step = steps;
             return otherwise;
         }
-        if (dueNanos - nowNanos <= 0) {
-            dueNanos = nowNanos + STEP_NANOS;
+        if (now.hasReached(dueAt)) {
+            dueAt = now.plus(Timings.SWEEP_STEP);
             sendStep();
         }
-        return Deadlines.earlier(dueNanos, otherwise);
+        return PathTime.earlier(dueAt, otherwise);
     }
 
     private void sendStep() {

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import warren.agent.host.Deadlines;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.websocket.Loopback;
@@ -25,41 +23,19 @@ final class EntryPoints {
     /// in the order of their IDs. The others are [SpareEntryPoints].
     static final int MAX = 8;
 
-    /// The probe interval, and how many unanswered probes make an entry point silent.
-    private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
+    /// How many unanswered probes make an entry point silent.
     private static final int SILENT = 4;
 
-    /// The interval after that many unanswered probes.
-    private static final long SLOW_PROBE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
+    /// After this many unanswered probes, the interval is [Timings#SLOW_ENTRY_PROBE].
     private static final int SLOW = 60;
 
-    /// How long probing continues after a peer has stopped answering.
-    private static final long ALERT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /// The pause after a test. Each further one adds as much, up to six times.
-    private static final long TEST_NANOS = TimeUnit.SECONDS.toNanos(5);
-
+    /// The longest pause between two tests, in multiples of [Timings#ENTRY_TEST_PAUSE].
     private static final int MAX_TEST_PAUSES = 6;
 
     /// While tests fail, the pause grows only in large clusters, by one step for this many
     /// [Entry#livePeers]. A node then notices soon that the entry point is back, and all nodes
     /// together cause about ten tests a second.
     private static final int PEERS_PER_TEST_PAUSE = 50;
-
-    /// A starting agent passes a test a little before it answers probes.
-    private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /// How often UDP is tried again, even without traffic: other peers' paths depend on this one.
-    private static final long UDP_NANOS = TimeUnit.SECONDS.toNanos(20);
-
-    /// How long an unused connection stays open.
-    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    /// How long a former spare has to answer before another may replace it. Its test may have
-    /// reached a member that has taken over its URL.
-    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     interface Outbox {
         /// Probes the entry point at an endpoint.
@@ -76,28 +52,30 @@ final class EntryPoints {
         private final Peer peer;
         private boolean checking = true;
         private int unanswered;
-        private long probeNanos;
+        private PathTime probeAt;
         private int tests;
-        private long testNanos;
+        private PathTime testAt;
         private boolean passed;
         private boolean lastTestPassed;
-        private long passedNanos;
+        private PathTime passedAt;
         private boolean connected;
         private boolean neededAsRelay;
-        private long usedNanos;
-        private long udpNanos;
-        private long keptUntilNanos;
+        private PathTime usedAt;
+        private PathTime udpAt;
+        private PathTime keptUntil;
 
         /// The most peers that were alive at once since the entry point last worked. Its other
         /// clients look dead while it is down, but they test it too.
         private int livePeers;
 
-        Entry(Peer peer, long nowNanos) {
+        Entry(Peer peer, PathTime now) {
             this.peer = peer;
-            this.probeNanos = nowNanos;
-            this.testNanos = nowNanos;
-            this.udpNanos = nowNanos;
-            this.keptUntilNanos = nowNanos;
+            this.probeAt = now;
+            this.testAt = now;
+            this.udpAt = now;
+            this.passedAt = now;
+            this.usedAt = now;
+            this.keptUntil = now;
         }
 
         boolean isSilent() {
@@ -125,18 +103,18 @@ final class EntryPoints {
     private boolean searching;
     private int livePeers;
     private int failing;
-    private long alertUntilNanos;
+    private PathTime alertUntil;
 
-    EntryPoints(Outbox outbox, long nowNanos) {
+    EntryPoints(Outbox outbox, PathTime now) {
         this.outbox = outbox;
-        this.spares = new SpareEntryPoints(outbox, nowNanos);
-        this.alertUntilNanos = nowNanos;
+        this.spares = new SpareEntryPoints(outbox, now);
+        this.alertUntil = now;
     }
 
     /// @param peers in the order of their IDs
     /// @param relays those in this node's record. After a restart, they tell which entry points
     ///     worked last
-    void update(Collection<Peer> peers, List<NodeId> relays, long nowNanos) {
+    void update(Collection<Peer> peers, List<NodeId> relays, PathTime now) {
         ownRelays = relays;
         livePeers = (int) peers.stream().filter(it -> it.endpoints().alive()).count();
         List<Peer> ranked =
@@ -148,9 +126,9 @@ final class EntryPoints {
                                         .thenComparing(it -> !entries.containsKey(it.id())))
                         .toList();
         List<Peer> chosen = ranked.subList(0, Math.min(MAX, ranked.size()));
-        spares.update(ranked.subList(chosen.size(), ranked.size()), nowNanos);
+        spares.update(ranked.subList(chosen.size(), ranked.size()), now);
         entries.values().removeIf(it -> !chosen.contains(it.peer));
-        chosen.forEach(it -> entries.computeIfAbsent(it.id(), _ -> new Entry(it, nowNanos)));
+        chosen.forEach(it -> entries.computeIfAbsent(it.id(), _ -> new Entry(it, now)));
     }
 
     /// As of the last [#run].
@@ -172,11 +150,11 @@ final class EntryPoints {
     }
 
     /// Notes a probe reply from any peer.
-    void answered(Peer peer, Endpoint at, long nowNanos) {
+    void answered(Peer peer, Endpoint at, PathTime now) {
         Entry entry = entries.get(peer.id());
         if (entry != null) {
             if (entry.needsConnection() && at.equals(entry.loopback())) {
-                peer.path().fallBackTo(at, nowNanos);
+                peer.path().fallBackTo(at, now);
             }
             // A reply from an endpoint that has failed its check proves nothing.
             if (!peer.path().failed().contains(at)) {
@@ -186,13 +164,13 @@ final class EntryPoints {
         }
     }
 
-    void passed(NodeId entryPoint, long nowNanos) {
+    void passed(NodeId entryPoint, PathTime now) {
         Entry entry = entries.get(entryPoint);
         if (entry != null) {
             entry.passed = true;
             entry.lastTestPassed = true;
-            entry.passedNanos = nowNanos;
-            entry.probeNanos = nowNanos;
+            entry.passedAt = now;
+            entry.probeAt = now;
             entry.unanswered = Math.min(entry.unanswered, SILENT + 1);
         } else {
             spares.passed(entryPoint);
@@ -200,17 +178,17 @@ final class EntryPoints {
     }
 
     /// Sends the probes and starts the tests that are due.
-    void run(Collection<Peer> peers, long nowNanos) {
+    void run(Collection<Peer> peers, PathTime now) {
         Set<NodeId> connected = new HashSet<>();
         Set<NodeId> missed = new HashSet<>();
         if (!entries.isEmpty()) {
-            noteFailures(peers, nowNanos);
+            noteFailures(peers, now);
         }
-        searchSpares(peers, nowNanos);
+        searchSpares(peers, now);
         for (Entry entry : entries.values()) {
             entry.neededAsRelay = isNeededAsRelay(entry.peer, peers);
-            connect(entry, peers, nowNanos);
-            probe(entry, nowNanos);
+            connect(entry, peers, now);
+            probe(entry, now);
             if (entry.connected) {
                 connected.add(entry.peer.id());
             }
@@ -226,7 +204,7 @@ final class EntryPoints {
 
     /// Replaces silent entry points with spares that accept connections. That is needed only while
     /// gossip cannot tell which of them are alive.
-    private void searchSpares(Collection<Peer> peers, long nowNanos) {
+    private void searchSpares(Collection<Peer> peers, PathTime now) {
         searching =
                 !spares.isEmpty()
                         && entries.values().stream()
@@ -236,15 +214,14 @@ final class EntryPoints {
             return;
         }
         int testers = entries.values().stream().mapToInt(it -> it.livePeers).max().orElse(0);
-        spares.test(testPauses(testers) * TEST_NANOS, nowNanos);
+        spares.test(testPauses(testers) * Timings.ENTRY_TEST_PAUSE, now);
         for (Entry entry : List.copyOf(entries.values())) {
-            boolean kept =
-                    ownRelays.contains(entry.peer.id()) || entry.keptUntilNanos - nowNanos > 0;
-            Peer found = kept ? null : spares.exchange(entry.peer, nowNanos);
+            boolean kept = ownRelays.contains(entry.peer.id()) || now.isBefore(entry.keptUntil);
+            Peer found = kept ? null : spares.exchange(entry.peer, now);
             if (found != null) {
-                Entry next = new Entry(found, nowNanos);
+                Entry next = new Entry(found, now);
                 next.unanswered = SILENT + 1;
-                next.keptUntilNanos = nowNanos + TURN_NANOS;
+                next.keptUntil = now.plus(Timings.SPARE_TURN);
                 next.livePeers = testers;
                 entries.remove(entry.peer.id());
                 entries.put(found.id(), next);
@@ -265,12 +242,12 @@ final class EntryPoints {
                         .anyMatch(it -> it.endpoints().relays().contains(entryPoint.id()));
     }
 
-    private void noteFailures(Collection<Peer> peers, long nowNanos) {
-        int now = (int) peers.stream().filter(EntryPoints::isFailing).count();
-        if (now > failing) {
-            alertUntilNanos = nowNanos + ALERT_NANOS;
+    private void noteFailures(Collection<Peer> peers, PathTime now) {
+        int count = (int) peers.stream().filter(EntryPoints::isFailing).count();
+        if (count > failing) {
+            alertUntil = now.plus(Timings.ENTRY_WATCH);
         }
-        failing = now;
+        failing = count;
     }
 
     /// If only the direction towards the peer is blocked, its packets still arrive, and gossip may
@@ -287,14 +264,14 @@ final class EntryPoints {
     }
 
     /// A connection that the tunnel uses, as after a restart of the agent, needs no test.
-    private void connect(Entry entry, Collection<Peer> peers, long nowNanos) {
+    private void connect(Entry entry, Collection<Peer> peers, PathTime now) {
         // The connection takes seconds, so it is prepared while the check runs to its end.
         boolean needed = entry.needsConnection() || entry.peer.health().isFailingCheck();
-        boolean confirmed = entry.passed && nowNanos - entry.passedNanos >= CONFIRM_NANOS;
+        boolean confirmed = entry.passed && now.since(entry.passedAt) >= Timings.ENTRY_START;
         if ((needed && (entry.connected || confirmed)) || isUsed(entry, peers)) {
             entry.connected = true;
-            entry.usedNanos = nowNanos;
-        } else if (nowNanos - entry.usedNanos >= LINGER_NANOS) {
+            entry.usedAt = now;
+        } else if (now.since(entry.usedAt) >= Timings.CONNECTION_LINGER) {
             entry.connected = false;
         }
         boolean works = entry.unanswered == 0 && !isFailing(entry.peer);
@@ -302,13 +279,13 @@ final class EntryPoints {
         if (!needed) {
             entry.tests = 0;
             entry.passed = false;
-            entry.testNanos = nowNanos;
-        } else if (entry.testNanos - nowNanos <= 0) {
+            entry.testAt = now;
+        } else if (now.hasReached(entry.testAt)) {
             outbox.test(entry.peer.id(), entry.isSilent() && entry.passed && entry.connected);
             int limit = entry.lastTestPassed ? MAX_TEST_PAUSES : testPauses(entry.livePeers);
             entry.lastTestPassed = false;
             entry.tests = Math.min(entry.tests + 1, limit);
-            entry.testNanos = nowNanos + entry.tests * TEST_NANOS;
+            entry.testAt = now.plus(entry.tests * Timings.ENTRY_TEST_PAUSE);
         }
     }
 
@@ -318,20 +295,21 @@ final class EntryPoints {
                 || peers.stream().anyMatch(it -> relay.equals(it.path().current()));
     }
 
-    private void probe(Entry entry, long nowNanos) {
+    private void probe(Entry entry, PathTime now) {
         PeerPath path = entry.peer.path();
         Endpoint current = path.current();
-        if (entry.loopback().equals(current) && entry.udpNanos - nowNanos <= 0) {
-            entry.udpNanos = nowNanos + UDP_NANOS;
-            path.moved(nowNanos);
+        if (entry.loopback().equals(current) && now.hasReached(entry.udpAt)) {
+            entry.udpAt = now.plus(Timings.UDP_RETRY);
+            path.moved(now);
         }
         boolean connecting = entry.connected && entry.needsConnection();
-        entry.checking |= connecting || alertUntilNanos - nowNanos > 0 || isFailing(entry.peer);
+        entry.checking |= connecting || now.isBefore(alertUntil) || isFailing(entry.peer);
         entry.checking &= !path.isOnTrial();
-        if (!entry.checking || entry.probeNanos - nowNanos > 0) {
+        if (!entry.checking || now.isBefore(entry.probeAt)) {
             return;
         }
-        entry.probeNanos = nowNanos + (entry.unanswered < SLOW ? PROBE_NANOS : SLOW_PROBE_NANOS);
+        entry.probeAt =
+                now.plus(entry.unanswered < SLOW ? Timings.ENTRY_PROBE : Timings.SLOW_ENTRY_PROBE);
         entry.unanswered = Math.min(entry.unanswered + 1, SLOW);
         if (path.isRelayed()) {
             outbox.call(entry.peer);
@@ -344,10 +322,10 @@ final class EntryPoints {
     }
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.
-    long dueNanos(long otherwise) {
-        long due = searching ? Deadlines.earlier(otherwise, spares.dueNanos()) : otherwise;
+    PathTime dueAt(PathTime otherwise) {
+        PathTime due = searching ? PathTime.earlier(otherwise, spares.dueAt()) : otherwise;
         for (Entry entry : entries.values()) {
-            due = entry.checking ? Deadlines.earlier(due, entry.probeNanos) : due;
+            due = entry.checking ? PathTime.earlier(due, entry.probeAt) : due;
         }
         return due;
     }

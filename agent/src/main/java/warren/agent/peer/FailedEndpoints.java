@@ -3,7 +3,6 @@ package warren.agent.peer;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.TunnelHealth;
 import warren.cluster.node.BoundedMap;
@@ -13,23 +12,12 @@ import warren.net.Endpoint;
 /// Such an endpoint still answers probes, and each trial that fails interrupts traffic. One filter
 /// usually affects all of a peer's endpoints, so they share one backoff. Pure: time is a parameter.
 final class FailedEndpoints {
-    /// Seconds until the next trial, by the number of failures; the last value repeats.
-    private static final int[] BACKOFF_SECONDS = {15, 120, 300, 600};
-
-    private static final long SHORTEST_NANOS = TimeUnit.SECONDS.toNanos(BACKOFF_SECONDS[0]);
-
-    /// A path that fails again within this time continues its backoff, even if it has worked in
-    /// between.
-    private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(15);
-
-    /// How long a failure is still reported after its retry was due.
-    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// After this many tests without any reply, an endpoint is taken to be gone.
     private static final int SILENT_TESTS = 3;
 
     private static final class Failure {
-        private long failedNanos;
+        private PathTime failedAt;
         private boolean repaired;
 
         /// False once a shortened backoff was in vain, until [FilterWatch] detects the filter.
@@ -37,6 +25,10 @@ final class FailedEndpoints {
 
         /// How many of [FilterWatch]'s tests in a row got no reply at all.
         private int silentTests;
+
+        Failure(PathTime failedAt) {
+            this.failedAt = failedAt;
+        }
     }
 
     private final Map<Endpoint, Failure> failures = BoundedMap.byAge(8);
@@ -44,7 +36,9 @@ final class FailedEndpoints {
     /// How often a failure has interrupted traffic.
     private int count;
 
-    private long lastNanos;
+    /// Means nothing while `count` is 0.
+    private PathTime lastFailureAt = new PathTime(0);
+
     private boolean retried;
 
     /// Whether [FilterWatch] has cut the current backoff short.
@@ -57,21 +51,21 @@ final class FailedEndpoints {
     private @Nullable TunnelHealth confirmed;
 
     /// @param trial whether another path worked until this one was tried
-    void failed(Endpoint endpoint, TunnelHealth reason, boolean trial, long nowNanos) {
+    void failed(Endpoint endpoint, TunnelHealth reason, boolean trial, PathTime now) {
         // Both ends run a trial. If the peer gives up first, this end sees only silence, which is
         // no sign that the reported fault has ended.
         TunnelHealth earlier = isEmpty() ? null : confirmed;
         TunnelHealth fault = reason.blamesPath() ? reason : earlier;
         confirmed = trial && count > 0 ? fault : null;
-        Failure failure = failures.computeIfAbsent(endpoint, _ -> new Failure());
+        Failure failure = failures.computeIfAbsent(endpoint, _ -> new Failure(now));
         if (trial && count == 0) {
             count = 2; // the short backoff is for failures that the peer may have caused
         } else if (trial || failure.repaired || count == 0) {
-            count = Math.min(count + 1, BACKOFF_SECONDS.length);
+            count = Math.min(count + 1, Timings.RETRY_PAUSES.size());
         }
-        failure.failedNanos = nowNanos;
+        failure.failedAt = now;
         failure.repaired = false;
-        lastNanos = nowNanos;
+        lastFailureAt = now;
         retried = false;
         shortened = false;
         cleared = null;
@@ -79,10 +73,10 @@ final class FailedEndpoints {
 
     /// Notes a switch to an endpoint while no path works. If that endpoint has failed before, the
     /// switch takes the place of the first trial.
-    void retriedUrgently(Endpoint endpoint, long nowNanos) {
+    void retriedUrgently(Endpoint endpoint, PathTime now) {
         if (contains(endpoint) && count == 1) {
             count = 2;
-            lastNanos = nowNanos;
+            lastFailureAt = now;
         }
     }
 
@@ -104,25 +98,25 @@ final class FailedEndpoints {
         return failures.isEmpty() || failures.values().stream().allMatch(it -> it.repaired);
     }
 
-    private long retryNanos() {
-        return lastNanos + TimeUnit.SECONDS.toNanos(BACKOFF_SECONDS[shortened ? 0 : count - 1]);
+    private PathTime retryAt() {
+        return lastFailureAt.plus(Timings.RETRY_PAUSES.get(shortened ? 0 : count - 1));
     }
 
     /// @param urgent whether no path works. There is no traffic to protect then, so only the
     ///     endpoint's own failure counts, with the shortest backoff
-    boolean mayTry(Endpoint endpoint, boolean urgent, long nowNanos) {
+    boolean mayTry(Endpoint endpoint, boolean urgent, PathTime now) {
         if (urgent) {
             Failure failure = failures.get(endpoint);
             return failure == null
                     || failure.repaired
-                    || nowNanos - failure.failedNanos >= SHORTEST_NANOS;
+                    || now.since(failure.failedAt) >= Timings.RETRY_PAUSES.getFirst();
         }
         if (isEmpty()) {
             return true;
         }
         boolean othersTurn = cleared != null && !cleared.equals(endpoint);
-        long dueNanos = retryNanos() + (othersTurn ? REPORT_NANOS : 0);
-        return dueNanos - nowNanos <= 0;
+        PathTime dueAt = retryAt().plus(othersTurn ? Timings.RETRY_WINDOW : 0);
+        return now.hasReached(dueAt);
     }
 
     /// Whether `one` should be tried before `other`, so that endpoints take turns.
@@ -131,12 +125,12 @@ final class FailedEndpoints {
         Failure second = failures.get(other);
         return second != null
                 && !second.repaired
-                && (first == null || first.repaired || first.failedNanos - second.failedNanos < 0);
+                && (first == null || first.repaired || first.failedAt.isBefore(second.failedAt));
     }
 
     /// The endpoints whose retry [#filterGone] could bring forward.
-    List<Endpoint> inLongBackoff(long nowNanos) {
-        return count > 1 && !shortened && retryNanos() - nowNanos > 0
+    List<Endpoint> inLongBackoff(PathTime now) {
+        return count > 1 && !shortened && now.isBefore(retryAt())
                 ? failures.keySet().stream().filter(this::contains).toList()
                 : List.of();
     }
@@ -171,19 +165,19 @@ final class FailedEndpoints {
     }
 
     /// Forgets old failures, and returns true once for each backoff that has ended.
-    boolean takeRetry(long nowNanos) {
+    boolean takeRetry(PathTime now) {
         if (count == 0) {
             return false;
         }
-        failures.values().removeIf(it -> nowNanos - it.failedNanos > MEMORY_NANOS);
+        failures.values().removeIf(it -> now.since(it.failedAt) > Timings.FAILURE_MEMORY);
         count = failures.isEmpty() ? 0 : count;
-        boolean due = !retried && !isEmpty() && retryNanos() - nowNanos <= 0;
+        boolean due = !retried && !isEmpty() && now.hasReached(retryAt());
         retried |= due;
         return due;
     }
 
     /// The fault of a path that has also failed its retry; null if there is none.
-    @Nullable TunnelHealth confirmed(long nowNanos) {
-        return !isEmpty() && nowNanos - retryNanos() < REPORT_NANOS ? confirmed : null;
+    @Nullable TunnelHealth confirmed(PathTime now) {
+        return !isEmpty() && now.since(retryAt()) < Timings.RETRY_WINDOW ? confirmed : null;
     }
 }

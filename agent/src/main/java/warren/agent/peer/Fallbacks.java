@@ -3,7 +3,6 @@ package warren.agent.peer;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeContent;
@@ -14,11 +13,6 @@ import warren.net.Endpoint;
 /// then the previous direct endpoint. Probes cannot test these, because a relay forwards no probes
 /// and a peer whose agent is down answers none. Pure.
 final class Fallbacks {
-    /// How long the peer may be silent behind a relay that works.
-    static final long RELAYED_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
-
-    /// Without an agent, only the peer's tunnel replies, within 10 s (whitepaper section 6.5).
-    private static final long AGENTLESS_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(12);
 
     /// Enough for the relays of both ends.
     private static final int MAX_HANDSHAKES = 2 * NodeContent.MAX_RELAYS;
@@ -115,7 +109,7 @@ final class Fallbacks {
     @Nullable Endpoint afterSilence(@Nullable Endpoint current, long silentNanos) {
         List<Endpoint> all = all();
         boolean relayed = current != null && relays.contains(current);
-        long turnNanos = !alive ? AGENTLESS_SILENCE_NANOS : relayed ? RELAYED_SILENCE_NANOS : 0;
+        long turnNanos = !alive ? Timings.AGENTLESS_TURN : relayed ? Timings.RELAY_TURN : 0;
         boolean continues = all.contains(current) && silentNanos < turnNanos;
         return continues && !(relayed && hasNewRelay()) ? null : next(all, current);
     }

@@ -4,9 +4,7 @@ package warren.agent.peer;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Deadlines;
 import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
@@ -14,11 +12,6 @@ import warren.net.Endpoint;
 /// backoff ends. It sends [DisguisedProbe]s, which unlike a retry interrupt no traffic. Confined to
 /// the `paths` loop.
 final class FilterWatch {
-    /// One endpoint is tested at a time, and has this long to answer.
-    private static final long TEST_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /// The shortest time between two tests of the same endpoint.
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// All of these must be answered, so that a path with heavy loss does not pass by chance.
     private static final int DATA_PROBES = 8;
@@ -40,17 +33,17 @@ final class FilterWatch {
     private final PathRequests requests;
     private final Queue<Test> waiting = new ArrayDeque<>();
     private @Nullable Test running;
-    private long testNanos;
-    private long periodNanos;
+    private PathTime testAt;
+    private PathTime periodAt;
 
-    FilterWatch(PathRequests requests, long nowNanos) {
+    FilterWatch(PathRequests requests, PathTime now) {
         this.requests = requests;
-        this.testNanos = nowNanos;
-        this.periodNanos = nowNanos;
+        this.testAt = now;
+        this.periodAt = now;
     }
 
-    void run(Collection<Peer> peers, long nowNanos) {
-        if (testNanos - nowNanos > 0) {
+    void run(Collection<Peer> peers, PathTime now) {
+        if (now.isBefore(testAt)) {
             return;
         }
         if (running != null) {
@@ -62,9 +55,9 @@ final class FilterWatch {
             }
             running = null;
         }
-        if (waiting.isEmpty() && periodNanos - nowNanos <= 0) {
-            periodNanos = nowNanos + PERIOD_NANOS;
-            peers.forEach(peer -> enqueue(peer, nowNanos));
+        if (waiting.isEmpty() && now.hasReached(periodAt)) {
+            periodAt = now.plus(Timings.FILTER_TEST_PAUSE);
+            peers.forEach(peer -> enqueue(peer, now));
         }
         Test test = waiting.poll();
         if (test != null) {
@@ -74,7 +67,7 @@ final class FilterWatch {
                 send(test, ProbeLengths.DATA);
             }
             running = test;
-            testNanos = nowNanos + TEST_NANOS;
+            testAt = now.plus(Timings.FILTER_TEST);
         }
     }
 
@@ -84,8 +77,8 @@ final class FilterWatch {
         return !known.relays().isEmpty() || !known.direct().contains(test.endpoint);
     }
 
-    private void enqueue(Peer peer, long nowNanos) {
-        for (Endpoint endpoint : peer.path().failed().inLongBackoff(nowNanos)) {
+    private void enqueue(Peer peer, PathTime now) {
+        for (Endpoint endpoint : peer.path().failed().inLongBackoff(now)) {
             if (peer.endpoints().alive() && peer.kind(endpoint).isDirectUdp()) {
                 waiting.add(new Test(peer, endpoint));
             }
@@ -107,7 +100,7 @@ final class FilterWatch {
     }
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.
-    long dueNanos(long otherwise) {
-        return waiting.isEmpty() ? otherwise : Deadlines.earlier(testNanos, otherwise);
+    PathTime dueAt(PathTime otherwise) {
+        return waiting.isEmpty() ? otherwise : PathTime.earlier(testAt, otherwise);
     }
 }

@@ -19,12 +19,8 @@ import warren.net.limit.TokenBucket;
 final class PathClock {
     private static final Logger LOG = System.getLogger(PathClock.class.getName());
 
-    /// The slowdown is the median round trip divided by this. A geostationary link stays below 2.
-    private static final long ROUND_TRIP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-
     private static final int MAX_SLOWDOWN = 8;
 
-    private static final long WAKE_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LOG_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final LongSupplier host;
@@ -33,46 +29,46 @@ final class PathClock {
 
     // The readings of the host's clock and of this clock when the slowdown last changed.
     private long hostBaseNanos;
-    private long baseNanos;
+    private PathTime base;
 
     PathClock(LongSupplier host) {
         this.host = host;
         this.hostBaseNanos = host.getAsLong();
-        this.baseNanos = hostBaseNanos;
+        this.base = new PathTime(hostBaseNanos);
     }
 
-    long nowNanos() {
+    PathTime now() {
         return readingAt(host.getAsLong());
     }
 
-    private long readingAt(long hostNanos) {
-        return baseNanos + (hostNanos - hostBaseNanos) / slowdown;
+    private PathTime readingAt(long hostNanos) {
+        return base.plus((hostNanos - hostBaseNanos) / slowdown);
     }
 
     /// When the host's clock reaches a reading of this clock, unless the slowdown changes.
-    long toHostNanos(long nanos) {
-        return hostBaseNanos + (nanos - baseNanos) * slowdown;
+    long toHostNanos(PathTime time) {
+        return hostBaseNanos + time.since(base) * slowdown;
     }
 
     /// Like [#toHostNanos], but at most a second away while this clock is slow, so that the owner
     /// can follow [#lagNanos] and call [#adjust].
-    long wakeUpNanos(long nanos) {
-        long dueNanos = toHostNanos(nanos);
+    long wakeUpNanos(PathTime time) {
+        long dueNanos = toHostNanos(time);
         return slowdown == 1
                 ? dueNanos
-                : Deadlines.earlier(dueNanos, host.getAsLong() + WAKE_UP_NANOS);
+                : Deadlines.earlier(dueNanos, host.getAsLong() + Timings.SLOW_CLOCK_WAKE_UP);
     }
 
     /// How far this clock has fallen behind the host's.
     long lagNanos() {
         long hostNanos = host.getAsLong();
-        return hostNanos - readingAt(hostNanos);
+        return hostNanos - readingAt(hostNanos).nanos();
     }
 
     /// Adapts the slowdown to [RoundTrips#typicalNanos].
     void adjust(long roundTripNanos) {
         long hostNanos = host.getAsLong();
-        int next = Math.clamp(roundTripNanos / ROUND_TRIP_NANOS, 1, MAX_SLOWDOWN);
+        int next = Math.clamp(roundTripNanos / Timings.SLOWDOWN_STEP, 1, MAX_SLOWDOWN);
         if (next == slowdown) {
             return;
         }
@@ -81,7 +77,7 @@ final class PathClock {
                     Level.INFO,
                     "this host or its uplink is overloaded, slowing down path discovery");
         }
-        baseNanos = readingAt(hostNanos);
+        base = readingAt(hostNanos);
         hostBaseNanos = hostNanos;
         slowdown = next;
     }

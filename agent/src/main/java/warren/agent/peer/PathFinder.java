@@ -11,14 +11,12 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.NftRuleset;
-import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
 import warren.agent.map.LocalNat;
 import warren.agent.map.PathSnapshot;
@@ -36,16 +34,6 @@ import warren.websocket.Loopback;
 /// It visits up to a thousand peers several times a second, so what depends on all of them is
 /// recomputed only when the summary of one has changed.
 final class PathFinder {
-    /// The longest pause between two runs. Each observation of the tunnel causes a run too, and
-    /// those come at most 5.5 s apart, so a shorter pause would double the work of an idle node.
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(6);
-
-    /// The pause between two recomputations, per peer. One takes about a hundredth of that.
-    private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
-
-    /// How long peers may take to learn that this node trusts a subnet. Until then they drop its
-    /// VXLAN packets.
-    private static final long TRUST_SPREAD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     interface Outbox {
         /// Sends a probe and returns its counter, or -1 if the peer has no key yet.
@@ -54,7 +42,7 @@ final class PathFinder {
         long send(Peer peer, Endpoint to, int hops, int length);
     }
 
-    private final long startNanos;
+    private final PathTime startedAt;
     private final NavigableMap<NodeId, Peer> peers = new TreeMap<>();
     private final Relays relays = new Relays();
     private final RelayEndpoints relayEndpoints = new RelayEndpoints();
@@ -71,23 +59,23 @@ final class PathFinder {
     /// Whether [#recompute] has work that no summary shows.
     private boolean changed;
 
-    private long recomputeNanos;
-    private long trustKnownNanos;
+    private PathTime recomputeAt;
+    private PathTime trustKnownAt;
 
     /// @param testEntryPoint see [EntryPoints.Outbox#test]
     PathFinder(
             Outbox outbox,
             EchoOutbox echoes,
             BiConsumer<NodeId, Boolean> testEntryPoint,
-            long nowNanos) {
-        this.entryPoints = new EntryPoints(new EntryOutbox(testEntryPoint), nowNanos);
+            PathTime now) {
+        this.entryPoints = new EntryPoints(new EntryOutbox(testEntryPoint), now);
         this.requests = new PathRequests(outbox, echoes);
-        this.checker = new TunnelChecker(requests, entryPoints::requestChecks, nowNanos);
-        this.vxlanChecker = new VxlanChecker(requests, nowNanos);
-        this.filterWatch = new FilterWatch(requests, nowNanos);
-        this.startNanos = nowNanos;
-        this.recomputeNanos = nowNanos;
-        this.trustKnownNanos = nowNanos;
+        this.checker = new TunnelChecker(requests, entryPoints::requestChecks, now);
+        this.vxlanChecker = new VxlanChecker(requests, now);
+        this.filterWatch = new FilterWatch(requests, now);
+        this.startedAt = now;
+        this.recomputeAt = now;
+        this.trustKnownAt = now;
     }
 
     Collection<Peer> peers() {
@@ -107,16 +95,16 @@ final class PathFinder {
         return webSockets;
     }
 
-    void entryPointPassed(NodeId id, long nowNanos) {
-        entryPoints.passed(id, nowNanos);
+    void entryPointPassed(NodeId id, PathTime now) {
+        entryPoints.passed(id, now);
     }
 
-    void updateTopology(Topology next, long nowNanos) {
+    void updateTopology(Topology next, PathTime now) {
         Topology before = topology;
         topology = next;
         changed = true;
         if (!(before == null ? List.of() : before.trusted()).containsAll(next.trusted())) {
-            trustKnownNanos = nowNanos + TRUST_SPREAD_NANOS;
+            trustKnownAt = now.plus(Timings.TRUST_SPREAD);
         }
         selector.adopt(next.relays());
         peers.keySet()
@@ -125,28 +113,28 @@ final class PathFinder {
         for (PeerEndpoints member : next.members()) {
             Peer peer =
                     peers.computeIfAbsent(
-                            member.id(), _ -> new Peer(next, member, relayEndpoints, nowNanos));
+                            member.id(), _ -> new Peer(next, member, relayEndpoints, now));
             if (member.alive() && !peer.endpoints().alive()) {
-                relays.revived(member.id(), nowNanos);
+                relays.revived(member.id(), now);
             }
-            peer.update(next, member, Deadlines.later(trustKnownNanos, nowNanos), nowNanos);
+            peer.update(next, member, PathTime.later(trustKnownAt, now), now);
         }
-        entryPoints.update(peers.values(), next.relays(), nowNanos);
+        entryPoints.update(peers.values(), next.relays(), now);
         if (before != null
                 && !before.underlay().ownAddresses().equals(next.underlay().ownAddresses())) {
-            relays.reregister(nowNanos); // this node has moved, and must register its new address
-            peers.values().forEach(peer -> peer.path().moved(nowNanos));
+            relays.reregister(now); // this node has moved, and must register its new address
+            peers.values().forEach(peer -> peer.path().moved(now));
         }
     }
 
     /// Takes the tunnel's peers, and updates the snapshot at once.
-    void observe(Map<NodeId, PeerState> states, Instant now, long nowNanos) {
+    void observe(Map<NodeId, PeerState> states, Instant wallTime, PathTime now) {
         relayEndpoints.clear();
         peers.values().forEach(peer -> addRelayEndpoints(peer.endpoints(), states.get(peer.id())));
-        peers.values().forEach(peer -> peer.observe(states.get(peer.id()), now, nowNanos));
-        changed |= renew(nowNanos);
+        peers.values().forEach(peer -> peer.observe(states.get(peer.id()), wallTime, now));
+        changed |= renew(now);
         if (changed) {
-            snapshot = describe(nowNanos);
+            snapshot = describe(now);
         }
     }
 
@@ -162,11 +150,11 @@ final class PathFinder {
         }
     }
 
-    void applied(PathSnapshot written, long nowNanos) {
+    void applied(PathSnapshot written, PathTime now) {
         for (Peer peer : peers.values()) {
             PathSnapshot.Path path = written.paths().get(peer.id());
             if (path != null && path.switchTo() != null) {
-                peer.path().written(path.switchTo(), nowNanos);
+                peer.path().written(path.switchTo(), now);
             }
         }
     }
@@ -199,35 +187,35 @@ final class PathFinder {
     /// Handles the reply to an echo request, and returns whether to call [#run] now.
     ///
     /// @param addresses see [EchoOutbox.Receiver]
-    boolean echoed(long number, List<IpAddress> addresses, long nowNanos) {
-        return requests.echoed(number, addresses, nowNanos);
+    boolean echoed(long number, List<IpAddress> addresses, PathTime now) {
+        return requests.echoed(number, addresses, now);
     }
 
     /// See [TunnelChecker#isAlerted].
-    boolean isAlerted(long nowNanos) {
-        return checker.isAlerted(nowNanos);
+    boolean isAlerted(PathTime now) {
+        return checker.isAlerted(now);
     }
 
     /// The length field for the reply to a peer's probe.
-    static int replyLength(Peer peer, int length, long nowNanos) {
-        return length == ProbeLengths.ALERT && peer.path().activity().isReceiving(nowNanos)
+    static int replyLength(Peer peer, int length, PathTime now) {
+        return length == ProbeLengths.ALERT && peer.path().activity().isReceiving(now)
                 ? ProbeLengths.RECEIVING
                 : length;
     }
 
     /// Handles a peer's probe, and returns whether to call [#run] now.
-    boolean probedBy(Peer peer, Endpoint from, int length, long nowNanos) {
+    boolean probedBy(Peer peer, Endpoint from, int length, PathTime now) {
         VxlanPath vxlan = peer.vxlan();
         if (length == ProbeLengths.ALERT) {
-            checker.alerted(peer, nowNanos);
+            checker.alerted(peer, now);
             if (vxlan != null) {
-                vxlan.request(nowNanos);
+                vxlan.request(now);
             }
-            boolean found = peer.path().alertedFrom(from.withoutSource(), nowNanos);
+            boolean found = peer.path().alertedFrom(from.withoutSource(), now);
             return found || peer.health().check() == null;
         }
         if (length == ProbeLengths.VXLAN && vxlan != null) {
-            vxlan.probed(nowNanos);
+            vxlan.probed(now);
             return !vxlan.isOpen();
         }
         // A relay only verifies this node's endpoint, and a WebSocket client chooses for itself.
@@ -235,8 +223,8 @@ final class PathFinder {
             return false;
         }
         return isInsideTunnel(peer, from)
-                ? peer.path().called(nowNanos)
-                : peer.path().probedFrom(from.withoutSource(), nowNanos);
+                ? peer.path().called(now)
+                : peer.path().probedFrom(from.withoutSource(), now);
     }
 
     /// Whether a probe from this endpoint came through the tunnel.
@@ -249,55 +237,54 @@ final class PathFinder {
     }
 
     /// Handles the reply to any probe, and returns whether to call [#run] now.
-    boolean answered(Peer peer, Probe reply, Endpoint from, long nowNanos) {
+    boolean answered(Peer peer, Probe reply, Endpoint from, PathTime now) {
         Endpoint at = from.withoutSource();
         // Only the reply to a pending request may change the endpoint, since others may be replays.
         if (at.equals(peer.path().current())) {
-            changed |= peer.reached(at, Objects.requireNonNull(reply.seen()), nowNanos);
+            changed |= peer.reached(at, Objects.requireNonNull(reply.seen()), now);
         }
-        return requests.probeAnswered(peer, reply, nowNanos);
+        return requests.probeAnswered(peer, reply, now);
     }
 
     /// Takes [PathClock#lagNanos], and returns whether to call [#run] now.
-    boolean clockLags(long lagNanos, long nowNanos) {
-        return relays.clockLags(lagNanos) && relays.dueNanos(nowNanos) - nowNanos <= 0;
+    boolean clockLags(long lagNanos, PathTime now) {
+        return relays.clockLags(lagNanos) && now.hasReached(relays.dueAt(now));
     }
 
     /// Sends the probes that are due, and returns when to call again.
-    long run(long nowNanos) {
-        for (Map.Entry<NodeId, Endpoint> due : relays.dueProbes(nowNanos).entrySet()) {
+    PathTime run(PathTime now) {
+        for (Map.Entry<NodeId, Endpoint> due : relays.dueProbes(now).entrySet()) {
             Peer relay = peers.get(due.getKey());
             if (relay != null) { // or it has just left
                 register(relay, due.getValue());
             }
         }
-        checker.run(peers.values(), nowNanos);
-        vxlanChecker.run(peers.values(), nowNanos);
-        filterWatch.run(peers.values(), nowNanos);
-        entryPoints.run(peers.values(), nowNanos);
+        checker.run(peers.values(), now);
+        vxlanChecker.run(peers.values(), now);
+        filterWatch.run(peers.values(), now);
+        entryPoints.run(peers.values(), now);
         webSockets = topology == null ? null : entryPoints.needs();
         Set<Endpoint> inUse = new HashSet<>();
         for (Peer peer : peers.values()) {
-            probe(peer, nowNanos);
-            if (peer.path().activity().isBusy(nowNanos)) {
+            probe(peer, now);
+            if (peer.path().activity().isBusy(now)) {
                 inUse.addAll(peer.path().activeRelays());
             }
         }
-        relays.use(inUse, nowNanos);
-        if (recomputeNanos - nowNanos > 0) {
-            return Deadlines.earlier(recomputeNanos, dueNanos(nowNanos));
+        relays.use(inUse, now);
+        if (now.isBefore(recomputeAt)) {
+            return PathTime.earlier(recomputeAt, dueAt(now));
         }
-        recomputeNanos = nowNanos + peers.size() * PAUSE_NANOS;
+        recomputeAt = now.plus(peers.size() * Timings.RUN_PAUSE_PER_PEER);
         boolean unadvertised = snapshot.nat() != null && !snapshot.nat().advertised();
-        if ((renew(nowNanos) || selector.isStale(nowNanos) || changed || unadvertised)
-                && topology != null) {
-            recompute(topology.self(), nowNanos);
+        if ((renew(now) || selector.isStale(now) || changed || unadvertised) && topology != null) {
+            recompute(topology.self(), now);
         }
-        return dueNanos(nowNanos);
+        return dueAt(now);
     }
 
-    private void probe(Peer peer, long nowNanos) {
-        PeerPath.Round round = peer.path().next(nowNanos);
+    private void probe(Peer peer, PathTime now) {
+        PeerPath.Round round = peer.path().next(now);
         round.direct().forEach(at -> reach(peer, at, round.hops()));
         if (round.call()) {
             call(peer);
@@ -313,9 +300,9 @@ final class PathFinder {
                 to,
                 hops == 0 ? ProbeSocket.HOPS : hops,
                 Probe.LENGTH,
-                (reply, nowNanos) -> {
-                    changed |= peer.reached(to, Objects.requireNonNull(reply.seen()), nowNanos);
-                    entryPoints.answered(peer, to, nowNanos);
+                (reply, now) -> {
+                    changed |= peer.reached(to, Objects.requireNonNull(reply.seen()), now);
+                    entryPoints.answered(peer, to, now);
                     return true;
                 });
     }
@@ -327,9 +314,9 @@ final class PathFinder {
                 peer,
                 to,
                 Probe.LENGTH,
-                (_, nowNanos) -> {
-                    peer.path().callReplied(nowNanos);
-                    entryPoints.answered(peer, to, nowNanos);
+                (_, now) -> {
+                    peer.path().callReplied(now);
+                    entryPoints.answered(peer, to, now);
                     return true;
                 });
     }
@@ -340,8 +327,8 @@ final class PathFinder {
                 relay,
                 at,
                 Probe.LENGTH,
-                (reply, nowNanos) -> {
-                    relays.answered(relay.id(), nowNanos);
+                (reply, now) -> {
+                    relays.answered(relay.id(), now);
                     Endpoint tunnel = relay.path().current();
                     boolean moved = relay.registered(Objects.requireNonNull(reply.seen()));
                     if (moved && tunnel != null && relay.summary().isDirect()) {
@@ -352,21 +339,21 @@ final class PathFinder {
                 });
     }
 
-    private long dueNanos(long nowNanos) {
-        long next = Deadlines.earlier(nowNanos + PERIOD_NANOS, relays.dueNanos(nowNanos));
+    private PathTime dueAt(PathTime now) {
+        PathTime next = PathTime.earlier(now.plus(Timings.LONGEST_RUN_PAUSE), relays.dueAt(now));
         for (Peer peer : peers.values()) {
-            next = Deadlines.earlier(next, peer.path().dueNanos(nowNanos));
+            next = PathTime.earlier(next, peer.path().dueAt(now));
         }
-        next = filterWatch.dueNanos(vxlanChecker.dueNanos(next));
-        return checker.dueNanos(entryPoints.dueNanos(next));
+        next = filterWatch.dueAt(vxlanChecker.dueAt(next));
+        return checker.dueAt(entryPoints.dueAt(next));
     }
 
     /// Updates all summaries, and returns whether one has changed.
-    private boolean renew(long nowNanos) {
+    private boolean renew(PathTime now) {
         boolean any = false;
         for (Peer peer : peers.values()) {
             Peer.Summary before = peer.summary();
-            if (peer.renew(nowNanos)) {
+            if (peer.renew(now)) {
                 PathLog.changed(peer, before);
                 any = true;
             }
@@ -375,26 +362,26 @@ final class PathFinder {
     }
 
     /// Selects relays, tells each peer which it may use, and updates the snapshot.
-    private void recompute(NodeId self, long nowNanos) {
-        selector.select(self, nowNanos);
+    private void recompute(NodeId self, PathTime now) {
+        selector.select(self, now);
         boolean anyMoved = false;
         for (Peer peer : peers.values()) {
-            peer.path().update(peer.endpoints(), selector.relaysTo(self, peer), nowNanos);
+            peer.path().update(peer.endpoints(), selector.relaysTo(self, peer), now);
             NodeId relay = peer.summary().relay();
             if (relay != null && !peers.containsKey(relay)) {
-                peer.path().relayDeparted(nowNanos);
+                peer.path().relayDeparted(now);
             }
             Endpoint moved = selector.movedRelay(peer);
             if (moved != null && peer.endpoints().alive()) {
-                peer.path().fallBackTo(moved, nowNanos);
+                peer.path().fallBackTo(moved, now);
                 anyMoved = true;
             }
         }
-        changed = anyMoved && renew(nowNanos);
-        snapshot = describe(nowNanos);
+        changed = anyMoved && renew(now);
+        snapshot = describe(now);
     }
 
-    private PathSnapshot describe(long nowNanos) {
+    private PathSnapshot describe(PathTime now) {
         Map<NodeId, PathSnapshot.Path> paths = new HashMap<>();
         peers.forEach((id, peer) -> paths.put(id, peer.describe()));
         List<Endpoint> seen =
@@ -403,7 +390,7 @@ final class PathFinder {
                         .toList();
         boolean denied = peers.values().stream().anyMatch(Peer::seesNoNat);
         boolean advertised =
-                !selector.announced().isEmpty() || nowNanos - startNanos >= Peer.AWAITED_NANOS;
+                !selector.announced().isEmpty() || now.since(startedAt) >= Timings.FIRST_ENDPOINT;
         LocalNat nat = LocalNat.of(seen, denied, advertised);
         return new PathSnapshot(paths, selector.announced(), nat);
     }

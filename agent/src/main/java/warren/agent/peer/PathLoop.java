@@ -100,15 +100,15 @@ public final class PathLoop {
         this.names = new EndpointNames(onChange);
         this.clock = new PathClock(host::nanoTime);
         this.roundTrips = new RoundTrips(host::nanoTime);
-        this.prober = new Prober(host.instant(), clock.nowNanos(), roundTrips::probeSent);
+        this.prober = new Prober(host.instant(), clock.now(), roundTrips::probeSent);
         this.echoes = new Echoes(host, cluster, agents);
-        this.finder = new PathFinder(prober, echoes, this::testEntryPoint, clock.nowNanos());
-        this.sweep = new DeadPeerSweep(prober, finder::peer, clock.nowNanos());
+        this.finder = new PathFinder(prober, echoes, this::testEntryPoint, clock.now());
+        this.sweep = new DeadPeerSweep(prober, finder::peer, clock.now());
         this.signs = signs;
         this.webSockets = webSockets;
         this.registrar = new RelayRegistrar(host, relayDirectory, relayMbit);
         this.notices = notices;
-        this.schedule = new FinderSchedule(clock.nowNanos());
+        this.schedule = new FinderSchedule(clock.now());
     }
 
     public void start() throws IOException {
@@ -209,13 +209,13 @@ public final class PathLoop {
     private void observe(Map<NodeId, PeerState> states, @Nullable PrivateKey key) {
         Topology topology = nextTopology.getAndSet(null);
         if (topology != null) {
-            finder.updateTopology(topology, clock.nowNanos());
+            finder.updateTopology(topology, clock.now());
         }
         if (key != null) {
-            prober.updateKeys(finder.peers(), states, key, clock.nowNanos());
+            prober.updateKeys(finder.peers(), states, key, clock.now());
             key.destroy();
         }
-        finder.observe(states, host.instant(), clock.nowNanos());
+        finder.observe(states, host.instant(), clock.now());
         publishContacts();
         if (key != null) { // a new device has no peers yet, and the relay must keep its members
             sessionsChanged();
@@ -250,7 +250,7 @@ public final class PathLoop {
     public void applied(NetworkMap map, NodeRecord own) {
         loop.offer(
                 () -> {
-                    finder.applied(map.paths(), clock.nowNanos());
+                    finder.applied(map.paths(), clock.now());
                     sweep.update(own.id(), map.tunnelPeers());
                     notices.update(own, map.tunnelPeers(), prober.socket()::send, host.nanoTime());
                     sessionsChanged();
@@ -369,29 +369,29 @@ public final class PathLoop {
             server.receive(from, received);
             loop.dueBy(registrar.check(host.nanoTime())); // its process may have to start
         } else if (probe.seen() != null) {
-            session.answered(probe, clock.nowNanos());
-            loop.dueBy(clock.toHostNanos(session.dueNanos()));
+            session.answered(probe, clock.now());
+            loop.dueBy(clock.toHostNanos(session.dueAt()));
             if (!finder.isInsideTunnel(peer, from)) {
                 roundTrips.probeAnswered(peer.id(), probe.counter());
             }
             if (!peer.endpoints().alive()) {
                 signs.probeAnswered().accept(peer.id());
             }
-            if (finder.answered(peer, probe, from, clock.nowNanos())) {
+            if (finder.answered(peer, probe, from, clock.now())) {
                 findSoon();
             }
         } else if (session.isNew(probe)) {
-            int length = PathFinder.replyLength(peer, probe.size(), clock.nowNanos());
+            int length = PathFinder.replyLength(peer, probe.size(), clock.now());
             Probe reply = new Probe(length, probe.counter(), from);
             prober.socket().send(from, Prober.seal(reply, session, disguised));
-            if (!disguised && finder.probedBy(peer, from, probe.size(), clock.nowNanos())) {
+            if (!disguised && finder.probedBy(peer, from, probe.size(), clock.now())) {
                 findSoon();
             }
         }
     }
 
     private void echoed(long number, List<IpAddress> addresses) {
-        if (finder.echoed(number, addresses, clock.nowNanos())) {
+        if (finder.echoed(number, addresses, clock.now())) {
             findSoon();
         }
     }
@@ -399,30 +399,30 @@ public final class PathLoop {
     private void testEntryPoint(NodeId id, boolean rejoin) {
         Loop.Task passed =
                 () -> {
-                    finder.entryPointPassed(id, clock.nowNanos());
+                    finder.entryPointPassed(id, clock.now());
                     findSoon();
                 };
         webSockets.test(id, rejoin, () -> loop.offer(passed));
     }
 
     private void findSoon() {
-        schedule.request(clock.nowNanos());
-        loop.dueBy(clock.toHostNanos(schedule.dueNanos()));
+        schedule.request(clock.now());
+        loop.dueBy(clock.toHostNanos(schedule.dueAt()));
     }
 
     /// Runs what follows the [PathClock], and returns the host's time at which to call again.
     private long discoverPaths() {
         clock.adjust(roundTrips.typicalNanos());
-        long nowNanos = clock.nowNanos();
-        if (finder.clockLags(clock.lagNanos(), nowNanos)) {
-            schedule.request(nowNanos);
+        PathTime now = clock.now();
+        if (finder.clockLags(clock.lagNanos(), now)) {
+            schedule.request(now);
         }
-        if (schedule.dueNanos() - nowNanos <= 0) {
-            schedule.ran(finder.run(nowNanos), finder.peers().size(), nowNanos);
+        if (now.hasReached(schedule.dueAt())) {
+            schedule.ran(finder.run(now), finder.peers().size(), now);
             publish();
         }
-        long next = prober.measure(finder.peers(), this::findSoon, nowNanos);
-        return clock.wakeUpNanos(sweep.run(nowNanos, Deadlines.earlier(next, schedule.dueNanos())));
+        PathTime next = prober.measure(finder.peers(), this::findSoon, now);
+        return clock.wakeUpNanos(sweep.run(now, PathTime.earlier(next, schedule.dueAt())));
     }
 
     private long onTimer(long nowNanos) {
@@ -436,7 +436,7 @@ public final class PathLoop {
 
     private void publish() {
         boolean wasAlerted = alerted;
-        alerted = finder.isAlerted(clock.nowNanos());
+        alerted = finder.isAlerted(clock.now());
         PathSnapshot before = snapshot;
         snapshot = finder.snapshot(); // even if it is equal, so that the next comparison is cheap
         if (!snapshot.equals(before) || (alerted && !wasAlerted)) {

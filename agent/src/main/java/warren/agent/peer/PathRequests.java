@@ -17,14 +17,14 @@ final class PathRequests {
 
     interface ProbeHandler {
         /// Returns whether the reply has changed a path, so that [PathFinder#run] is due.
-        boolean onReply(Probe reply, long nowNanos);
+        boolean onReply(Probe reply, PathTime now);
     }
 
     interface EchoHandler {
         /// Returns whether the reply has changed a path, so that [PathFinder#run] is due.
         ///
         /// @param addresses see [EchoOutbox.Receiver]
-        boolean onReply(List<IpAddress> addresses, long nowNanos);
+        boolean onReply(List<IpAddress> addresses, PathTime now);
     }
 
     private record PendingProbe(Peer peer, ProbeHandler handler) {}
@@ -76,18 +76,18 @@ final class PathRequests {
     }
 
     /// Handles the reply to any probe, and returns the handler's result.
-    boolean probeAnswered(Peer peer, Probe reply, long nowNanos) {
+    boolean probeAnswered(Peer peer, Probe reply, PathTime now) {
         PendingProbe request = pendingProbes.get(reply.counter());
         if (request == null || !request.peer.equals(peer)) {
             return false;
         }
         pendingProbes.remove(reply.counter());
-        return request.handler.onReply(reply, nowNanos);
+        return request.handler.onReply(reply, now);
     }
 
     /// Handles the reply to any echo request, and returns the handler's result.
-    boolean echoed(long number, List<IpAddress> addresses, long nowNanos) {
+    boolean echoed(long number, List<IpAddress> addresses, PathTime now) {
         EchoHandler handler = pendingEchoes.remove(number);
-        return handler != null && handler.onReply(addresses, nowNanos);
+        return handler != null && handler.onReply(addresses, now);
     }
 }

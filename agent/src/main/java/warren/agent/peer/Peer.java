@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.PathSnapshot;
@@ -21,12 +20,6 @@ import warren.net.PeerState;
 
 /// Everything that path discovery knows about one member. Confined to the `paths` loop.
 final class Peer {
-    /// How long a new peer behind a NAT waits for an endpoint that answers a probe. A lost
-    /// handshake would cost it five seconds.
-    static final long AWAITED_NANOS = TimeUnit.SECONDS.toNanos(4);
-
-    /// How long a member that others reach is unreachable before this node looks for relays.
-    private static final long CUT_OFF_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /// What relay selection and the published path depend on. Cheap to build and compare.
     ///
@@ -88,7 +81,7 @@ final class Peer {
     private final PeerPath path;
     private final PeerHealth health;
     private final RelayEndpoints relays;
-    private final long sinceNanos;
+    private final PathTime createdAt;
 
     /// This node's source endpoint as the peer saw it, by the endpoint that was probed.
     private final Map<Endpoint, Endpoint> seen = BoundedMap.byAge(8);
@@ -122,14 +115,13 @@ final class Peer {
     private @Nullable IpAddress lookedUp;
     private boolean lookedUpIsNear;
 
-    Peer(Topology topology, PeerEndpoints endpoints, RelayEndpoints relays, long nowNanos) {
+    Peer(Topology topology, PeerEndpoints endpoints, RelayEndpoints relays, PathTime now) {
         this.topology = topology;
         this.endpoints = endpoints;
         this.relays = relays;
-        this.sinceNanos = nowNanos;
-        this.path =
-                new PeerPath(topology.self().compareTo(endpoints.id()) < 0, this::kind, nowNanos);
-        this.health = new PeerHealth(path, nowNanos);
+        this.createdAt = now;
+        this.path = new PeerPath(topology.self().compareTo(endpoints.id()) < 0, this::kind, now);
+        this.health = new PeerHealth(path, now);
     }
 
     NodeId id() {
@@ -144,8 +136,8 @@ final class Peer {
         return health;
     }
 
-    PeerHealth.Need checkNeed(long nowNanos) {
-        return health.need(session != null && session.isTunnelBusy(nowNanos), nowNanos);
+    PeerHealth.Need checkNeed(PathTime now) {
+        return health.need(session != null && session.isTunnelBusy(now), now);
     }
 
     /// The size of the packets that the path must carry. MTU discovery cannot go lower, and does
@@ -194,39 +186,39 @@ final class Peer {
         return vxlan;
     }
 
-    /// @param vxlanNanos when VXLAN probes may start
-    void update(Topology next, PeerEndpoints nextEndpoints, long vxlanNanos, long nowNanos) {
+    /// @param vxlanAt when VXLAN probes may start
+    void update(Topology next, PeerEndpoints nextEndpoints, PathTime vxlanAt, PathTime now) {
         if (!nextEndpoints.trusted().equals(endpoints.trusted())) {
-            path.moved(nowNanos);
+            path.moved(now);
         }
         topology = next;
         lookedUp = null;
         endpoints = nextEndpoints;
         IpAddress address = endpoints.vxlan();
         if (vxlan == null || !vxlan.address().equals(address)) {
-            vxlan = address == null ? null : new VxlanPath(address, vxlanNanos);
+            vxlan = address == null ? null : new VxlanPath(address, vxlanAt);
         }
     }
 
     /// @param state null if the tunnel does not have the peer
-    void observe(@Nullable PeerState state, Instant now, long nowNanos) {
+    void observe(@Nullable PeerState state, Instant wallTime, PathTime now) {
         Endpoint at = state == null ? null : state.endpoint();
         if (state == null) {
-            path.activity().absent(now);
+            path.activity().absent(wallTime);
         } else {
             boolean usable = at != null && !topology.isInTunnel(at.address());
-            path.observe(state, at != null && usable ? at.withoutSource() : null, now, nowNanos);
+            path.observe(state, at != null && usable ? at.withoutSource() : null, wallTime, now);
         }
         if (session != null && state != null && at != null) {
-            session.observe(at, state.txBytes(), vxlan != null, topology.underlay(), nowNanos);
+            session.observe(at, state.txBytes(), vxlan != null, topology.underlay(), now);
         }
-        path.tryCandidates(isAwaited(nowNanos) ? List.of() : endpoints.direct(), now, nowNanos);
+        path.tryCandidates(isAwaited(now) ? List.of() : endpoints.direct(), wallTime, now);
     }
 
-    private boolean isAwaited(long nowNanos) {
+    private boolean isAwaited(PathTime now) {
         return path.current() == null
                 && !endpoints.relays().isEmpty()
-                && nowNanos - sinceNanos < AWAITED_NANOS;
+                && now.since(createdAt) < Timings.FIRST_ENDPOINT;
     }
 
     /// Records where the peer's relay sees this node, and returns whether that has changed.
@@ -270,12 +262,12 @@ final class Peer {
     }
 
     /// Records a reply, and returns whether the endpoint is new among those that answer.
-    boolean reached(Endpoint at, Endpoint from, long nowNanos) {
+    boolean reached(Endpoint at, Endpoint from, PathTime now) {
         seen.put(at, from);
-        if (at.equals(path.current()) && path.activity().isBusy(nowNanos)) {
+        if (at.equals(path.current()) && path.activity().isBusy(now)) {
             health.probeAnswered();
         }
-        path.answered(at, nowNanos);
+        path.answered(at, now);
         return !PathKind.usesWebSocket(kind(at)) && answering.add(at);
     }
 
@@ -295,7 +287,7 @@ final class Peer {
     }
 
     /// Updates the summary, and returns whether it has changed.
-    boolean renew(long nowNanos) {
+    boolean renew(PathTime now) {
         Endpoint at = path.current();
         PathKind kind = path.kind();
         boolean far = kind == PathKind.FAR; // on a link there is no NAT
@@ -314,14 +306,14 @@ final class Peer {
                         path.activity().sessionEndpoint(),
                         path.works() && !path.isUnproven(),
                         outside == null || seesOwnAddress(outside) ? null : outside,
-                        isAwaited(nowNanos),
-                        isCutOff(nowNanos),
+                        isAwaited(now),
+                        isCutOff(now),
                         (indirect || session == null) ? 0 : session.mtu(),
                         usefulSize(),
                         vxlan != null && vxlan.isOpen() ? vxlan.address() : null,
-                        vxlan != null && vxlan.isBlocked(nowNanos),
+                        vxlan != null && vxlan.isBlocked(now),
                         health.health(),
-                        path.failed().confirmed(nowNanos));
+                        path.failed().confirmed(now));
         if (next.equals(summary)) {
             return false; // keeps the old object, so that an idle node adds nothing to the old heap
         }
@@ -330,8 +322,8 @@ final class Peer {
     }
 
     /// If only the direction to the peer is blocked, its packets arrive, and only the check fails.
-    private boolean isCutOff(long nowNanos) {
-        boolean unreachable = health.hasFailed() || path.isLost(nowNanos, CUT_OFF_NANOS);
+    private boolean isCutOff(PathTime now) {
+        boolean unreachable = health.hasFailed() || path.isLost(now, Timings.CUT_OFF);
         return health.health().blamesPath() || (endpoints.alive() && unreachable);
     }
 

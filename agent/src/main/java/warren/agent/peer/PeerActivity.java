@@ -4,7 +4,6 @@ package warren.agent.peer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.net.Endpoint;
 import warren.net.PeerState;
@@ -14,14 +13,9 @@ import warren.net.PublicKey;
 /// probing ([#isUnanswered]); one that outlasts WireGuard's own timers is reported ([Contact]).
 /// Pure: time is a parameter.
 final class PeerActivity {
-    /// How long, and after how many bytes, an unanswered peer is probed. That is more than a few
-    /// keepalives, which get no answer.
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /// How many bytes may go unanswered. That is more than a few keepalives, which get no answer.
     private static final long UNANSWERED_BYTES = 200;
-
-    /// How long a peer counts as busy after it was sent something.
-    private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// One keepalive follows received data. Through a NAT, another is sent every 25 s.
     private static final int KEEPALIVE_BYTES = 32;
@@ -30,13 +24,6 @@ final class PeerActivity {
 
     /// The smallest message that is answered: a handshake initiation.
     private static final int INITIATION_BYTES = 148;
-
-    /// Longer than the round trip of almost any path.
-    private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
-
-    /// How recently a large packet must have arrived for [#isReceiving]. That is shorter than a
-    /// failing check, so packets from before a fault do not count.
-    private static final long RECEIVING_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /// @param endpoint follows roaming while the handshake is fresh
     private record Session(Instant handshake, Endpoint endpoint) {
@@ -51,59 +38,60 @@ final class PeerActivity {
     private long received;
     private long sent;
     private long sentWhenReceived;
-    private long busyUntilNanos;
-    private long observedNanos;
-    private long receivingUntilNanos;
+    private PathTime busyUntil;
+    private PathTime observedAt;
+    private PathTime receivingUntil;
 
     // Whether the device has begun a handshake and completed none, and when that was first seen.
     private boolean awaitsHandshake;
-    private long handshakeBeganNanos;
+    private PathTime handshakeBeganAt;
 
     // A probe reply counts for these, as tunnel traffic does.
     private long sentWhenHeard;
-    private long heardNanos;
+    private PathTime heardAt;
 
-    PeerActivity(long nowNanos) {
-        this.heardNanos = nowNanos;
-        this.busyUntilNanos = nowNanos;
-        this.observedNanos = nowNanos;
-        this.receivingUntilNanos = nowNanos;
+    PeerActivity(PathTime now) {
+        this.heardAt = now;
+        this.handshakeBeganAt = now;
+        this.busyUntil = now;
+        this.observedAt = now;
+        this.receivingUntil = now;
     }
 
     /// Takes the device's counters. If they have fallen, the peer or the device is a new one.
     ///
     /// @param at the peer's endpoint, if it has a usable one
     /// @return whether something was received since the last call
-    boolean observe(PeerState state, @Nullable Endpoint at, Instant now, long nowNanos) {
+    boolean observe(PeerState state, @Nullable Endpoint at, Instant wallTime, PathTime now) {
         Instant handshake = state.lastHandshake();
         if (at != null
                 && handshake != null
-                && PeerState.isFresh(handshake, now)
+                && PeerState.isFresh(handshake, wallTime)
                 && (session == null || !session.is(handshake, at))) {
             session = new Session(handshake, at);
         }
         boolean reset = state.rxBytes() < received || state.txBytes() < sent;
         boolean increased = state.rxBytes() > (reset ? 0 : received);
-        contact = next(previousIfSame(state), at, increased, now);
+        contact = next(previousIfSame(state), at, increased, wallTime);
         if (reset) {
             received = 0;
             sentWhenHeard = 0;
         }
         boolean waiting = handshake == null && state.txBytes() > 0;
         if (!awaitsHandshake) {
-            handshakeBeganNanos = nowNanos;
+            handshakeBeganAt = now;
         }
         awaitsHandshake = waiting;
         if (state.rxBytes() - received >= TunnelCheck.USEFUL_SIZE) {
             // The packets may have arrived right after the previous observation.
-            receivingUntilNanos = observedNanos + RECEIVING_NANOS;
+            receivingUntil = observedAt.plus(Timings.RECEIVING);
         }
-        observedNanos = nowNanos;
-        busyUntilNanos = state.txBytes() == sent ? busyUntilNanos : nowNanos + BUSY_NANOS;
+        observedAt = now;
+        busyUntil = state.txBytes() == sent ? busyUntil : now.plus(Timings.BUSY);
         received = state.rxBytes();
         sent = state.txBytes();
         if (increased) {
-            heard(nowNanos);
+            heard(now);
         }
         return increased;
     }
@@ -127,36 +115,39 @@ final class PeerActivity {
     }
 
     /// Notes that the device does not have the peer.
-    void absent(Instant now) {
+    void absent(Instant wallTime) {
         contact =
                 new Contact(
                         null,
-                        now,
+                        wallTime,
                         null,
                         null,
                         null,
                         null,
-                        hasFreshSession(now),
+                        hasFreshSession(wallTime),
                         contact.lastSource());
     }
 
-    private Contact next(PeerState state, @Nullable Endpoint at, boolean increased, Instant now) {
+    private Contact next(
+            PeerState state, @Nullable Endpoint at, boolean increased, Instant wallTime) {
         boolean known = contact.state() != null;
         boolean unchanged =
                 known && state.rxBytes() == received && state.txBytes() >= sentWhenReceived;
         if (!unchanged) {
             sentWhenReceived = state.rxBytes() > 0 ? state.txBytes() : 0;
         }
-        Instant lastReceived = unchanged ? contact.lastReceived() : now;
+        Instant lastReceived = unchanged ? contact.lastReceived() : wallTime;
         Instant unanswered = unchanged ? contact.unansweredSince() : null;
         long keepalives =
                 state.rxBytes() == 0
                         ? 0
-                        : 1 + Duration.between(lastReceived, now).toSeconds() / KEEPALIVE_SECONDS;
+                        : 1
+                                + Duration.between(lastReceived, wallTime).toSeconds()
+                                        / KEEPALIVE_SECONDS;
         if (unanswered == null
                 && state.txBytes() - sentWhenReceived
                         >= keepalives * KEEPALIVE_BYTES + INITIATION_BYTES) {
-            unanswered = now;
+            unanswered = wallTime;
         }
         Instant handshake = state.lastHandshake();
         if (handshake != null) {
@@ -165,23 +156,23 @@ final class PeerActivity {
             handshake = contact.lastHandshake(); // the device forgets it when the key changes
         }
         Instant initiating = contact.initiatingSince();
-        if (PeerState.isFresh(handshake, now)) {
+        if (PeerState.isFresh(handshake, wallTime)) {
             initiating = null;
         } else if (initiating == null && known && state.rxBytes() > received) {
-            initiating = now;
+            initiating = wallTime;
         }
         Endpoint began =
                 Objects.equals(handshake, contact.lastHandshake())
                         ? contact.handshakeEndpoint()
                         : at;
-        boolean fresh = hasFreshSession(now);
+        boolean fresh = hasFreshSession(wallTime);
         Endpoint source = increased ? at : contact.lastSource();
         return new Contact(
                 state, lastReceived, unanswered, initiating, handshake, began, fresh, source);
     }
 
-    private boolean hasFreshSession(Instant now) {
-        return session != null && PeerState.isFresh(session.handshake, now);
+    private boolean hasFreshSession(Instant wallTime) {
+        return session != null && PeerState.isFresh(session.handshake, wallTime);
     }
 
     Contact contact() {
@@ -193,39 +184,39 @@ final class PeerActivity {
         return session == null ? null : session.endpoint;
     }
 
-    void heard(long nowNanos) {
-        heardNanos = nowNanos;
+    void heard(PathTime now) {
+        heardAt = now;
         sentWhenHeard = sent;
     }
 
     /// Restarts the timers, for another endpoint.
-    void restart(long nowNanos) {
-        handshakeBeganNanos = nowNanos;
-        heardNanos = nowNanos;
+    void restart(PathTime now) {
+        handshakeBeganAt = now;
+        heardAt = now;
     }
 
-    boolean isUnanswered(long nowNanos) {
+    boolean isUnanswered(PathTime now) {
         return sent - sentWhenHeard
-                        >= (isHandshakeOverdue(nowNanos) ? INITIATION_BYTES : UNANSWERED_BYTES)
-                && silentNanos(nowNanos) >= SILENCE_NANOS;
+                        >= (isHandshakeOverdue(now) ? INITIATION_BYTES : UNANSWERED_BYTES)
+                && silentNanos(now) >= Timings.UNANSWERED;
     }
 
     /// Whether the device has no session although it has had time for a handshake.
-    boolean isHandshakeOverdue(long nowNanos) {
-        return awaitsHandshake && nowNanos - handshakeBeganNanos >= HANDSHAKE_NANOS;
+    boolean isHandshakeOverdue(PathTime now) {
+        return awaitsHandshake && now.since(handshakeBeganAt) >= Timings.HANDSHAKE;
     }
 
-    long silentNanos(long nowNanos) {
-        return nowNanos - heardNanos;
+    long silentNanos(PathTime now) {
+        return now.since(heardAt);
     }
 
-    boolean isBusy(long nowNanos) {
-        return busyUntilNanos - nowNanos > 0;
+    boolean isBusy(PathTime now) {
+        return now.isBefore(busyUntil);
     }
 
     /// Whether the tunnel has certainly received more than handshakes in the last few seconds.
-    boolean isReceiving(long nowNanos) {
-        return receivingUntilNanos - nowNanos > 0;
+    boolean isReceiving(PathTime now) {
+        return now.isBefore(receivingUntil);
     }
 
     long receivedBytes() {

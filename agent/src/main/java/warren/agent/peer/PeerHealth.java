@@ -29,7 +29,7 @@ final class PeerHealth {
     private @Nullable TunnelCheck check;
     private long sentAtStart;
     private long receivedAtStart;
-    private long endedNanos;
+    private PathTime endedAt;
     private long receivedAtEnd;
 
     /// Whether the peer's packets arrived during the last check. More of them are then no sign that
@@ -49,10 +49,10 @@ final class PeerHealth {
 
     private boolean requested;
 
-    PeerHealth(PeerPath path, long nowNanos) {
+    PeerHealth(PeerPath path, PathTime now) {
         this.path = path;
-        this.pace = new CheckPace(nowNanos);
-        this.endedNanos = nowNanos;
+        this.pace = new CheckPace(now);
+        this.endedAt = now;
     }
 
     TunnelHealth health() {
@@ -75,8 +75,8 @@ final class PeerHealth {
     }
 
     /// Whether the running check has to wait, because the path or this node is congested.
-    boolean isHeldBack(long nowNanos) {
-        return check != null && pace.isRoundDue() && pace.isCongested(nowNanos);
+    boolean isHeldBack(PathTime now) {
+        return check != null && pace.isRoundDue() && pace.isCongested(now);
     }
 
     /// Whether the running check is about to blame the path.
@@ -89,8 +89,8 @@ final class PeerHealth {
         return suspicion != null && suspicion.blamesPath() ? suspicion : null;
     }
 
-    long endedNanos() {
-        return endedNanos;
+    PathTime endedAt() {
+        return endedAt;
     }
 
     /// Asks for a check even without traffic, because of a fault elsewhere.
@@ -99,7 +99,7 @@ final class PeerHealth {
     }
 
     /// Follows changes of the path and of the member's state in gossip.
-    void update(boolean nowAlive, long nowNanos) {
+    void update(boolean nowAlive, PathTime now) {
         if (nowAlive != alive) {
             alive = nowAlive;
             outdated = true;
@@ -114,7 +114,7 @@ final class PeerHealth {
             // The other end may finish its check first, and move both ends away.
             TunnelHealth suspicion = suspicion();
             if (endpoint != null && suspicion != null) {
-                path.leftFailing(endpoint, suspicion, nowNanos);
+                path.leftFailing(endpoint, suspicion, now);
             }
             endpoint = path.current();
             outdated = true;
@@ -125,7 +125,7 @@ final class PeerHealth {
     }
 
     /// @param busy whether the tunnel carries more than gossip to the peer
-    Need need(boolean busy, long nowNanos) {
+    Need need(boolean busy, PathTime now) {
         if (endpoint == null || path.awaitsObservation()) {
             return Need.NONE;
         }
@@ -138,7 +138,7 @@ final class PeerHealth {
         if (health == TunnelHealth.SILENT && !alive && !requested) {
             return Need.NONE;
         }
-        boolean sending = path.activity().isBusy(nowNanos);
+        boolean sending = path.activity().isBusy(now);
         boolean watched = busy || requested || health != TunnelHealth.PRESUMED;
         if (!sending && !watched) {
             return Need.NONE;
@@ -154,9 +154,9 @@ final class PeerHealth {
         requested |= !path.works() || health == TunnelHealth.SILENT;
     }
 
-    void start(long nowNanos) {
+    void start(PathTime now) {
         check = new TunnelCheck(onTrial, health == TunnelHealth.LOSSY, answersPings);
-        pace.restart(nowNanos);
+        pace.restart(now);
         sentAtStart = path.activity().sentBytes();
         receivedAtStart = path.activity().receivedBytes();
     }
@@ -166,15 +166,15 @@ final class PeerHealth {
         return sent + path.activity().receivedBytes() - receivedAtStart > CONGESTED_BYTES;
     }
 
-    void passed(long nowNanos) {
+    void passed(PathTime now) {
         health = alive ? TunnelHealth.PRESUMED : TunnelHealth.WITHOUT_AGENT;
-        path.checkPassed(nowNanos);
-        end(nowNanos);
+        path.checkPassed(now);
+        end(now);
     }
 
-    void failed(TunnelHealth reason, long nowNanos) {
+    void failed(TunnelHealth reason, PathTime now) {
         if (!onTrial && reason == TunnelHealth.LOSSY && carriesBulkTraffic()) {
-            passed(nowNanos);
+            passed(now);
             return;
         }
         boolean peerWorked = !health.isFailure();
@@ -188,19 +188,19 @@ final class PeerHealth {
             health = reason;
         }
         if (reason.isFailure()) {
-            path.checkFailed(reason, peerWorked, nowNanos);
+            path.checkFailed(reason, peerWorked, now);
         } else {
-            path.checkPassed(nowNanos);
+            path.checkPassed(now);
         }
-        end(nowNanos);
+        end(now);
     }
 
-    private void end(long nowNanos) {
+    private void end(PathTime now) {
         answersPings = check != null && check.wasPingAnswered();
         check = null;
         outdated = false;
         requested = false;
-        endedNanos = nowNanos;
+        endedAt = now;
         receivedAtEnd = path.activity().receivedBytes();
         heardDuringCheck = receivedAtEnd != receivedAtStart;
     }

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.TunnelHealth;
@@ -41,28 +40,6 @@ final class PeerPath {
         static final Round NONE = new Round(List.of(), 0, false);
     }
 
-    /// How long direct endpoints have to reply: when a relay is the likely outcome, as on first
-    /// contact, and otherwise.
-    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-
-    private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
-
-    /// How long the public endpoint of a peer behind NAT is not probed, while this node looks for a
-    /// common relay. Many routers create a conntrack entry for an unsolicited packet, and then map
-    /// the peer to a different port.
-    private static final long RELAY_SEARCH_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    /// How long a far endpoint that has replied waits for an on-link one, and an endpoint that
-    /// has failed for one that has not.
-    private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-    /// How much longer one end waits before it chooses the endpoint of a new session. If both ends
-    /// initiate at once, both handshakes fail, and WireGuard retries after 5 s.
-    private static final long HEAD_START_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-
-    /// How long the tunnel may take to apply the chosen endpoint.
-    private static final long PENDING_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final boolean upgrades;
     private final Function<Endpoint, PathKind> kinds;
 
@@ -80,7 +57,7 @@ final class PeerPath {
     /// Whether the endpoint in use is presumed not to work.
     private boolean lost = true;
 
-    private long lostNanos;
+    private PathTime lostAt;
 
     /// Whether the tunnel has ever received anything from the peer.
     private boolean everReceived;
@@ -91,7 +68,7 @@ final class PeerPath {
     // The endpoint that the tunnel has yet to use. The timeout starts once it has been written.
     private @Nullable Endpoint pending;
     private boolean pendingWritten;
-    private long pendingUntilNanos;
+    private PathTime pendingUntil;
 
     /// Whether the previous endpoint left a handshake unanswered.
     private boolean repeatsHandshake;
@@ -109,69 +86,69 @@ final class PeerPath {
     /// @param upgrades whether this end switches to better endpoints. If both did, they would
     ///     interfere
     /// @param kinds classifies endpoints
-    PeerPath(boolean upgrades, Function<Endpoint, PathKind> kinds, long nowNanos) {
+    PeerPath(boolean upgrades, Function<Endpoint, PathKind> kinds, PathTime now) {
         this.upgrades = upgrades;
         this.kinds = kinds;
-        this.activity = new PeerActivity(nowNanos);
-        this.lostNanos = nowNanos;
-        this.attempt = new ProbeAttempt(nowNanos);
-        this.schedule = new UpgradeSchedule(nowNanos);
+        this.activity = new PeerActivity(now);
+        this.lostAt = now;
+        this.pendingUntil = now;
+        this.attempt = new ProbeAttempt(now);
+        this.schedule = new UpgradeSchedule(now);
     }
 
     /// Updates the peer's endpoints and relays.
     ///
     /// @param usable the relays at which this node is registered, in the pair's order of preference
-    void update(PeerEndpoints endpoints, List<Endpoint> usable, long nowNanos) {
+    void update(PeerEndpoints endpoints, List<Endpoint> usable, PathTime now) {
         boolean changed = !direct.equals(endpoints.direct());
         direct = endpoints.direct();
         fallbacks.update(endpoints, usable);
         if (changed && lost) {
-            attempt.hurry(nowNanos);
-            moved(nowNanos);
+            attempt.hurry(now);
+            moved(now);
         } else if (changed && isRelayed()) {
             schedule.resetPauses();
-            startAttempt(isRelayed(), nowNanos);
+            startAttempt(isRelayed(), now);
         }
     }
 
     /// Notes that the reconciler has set this endpoint in the device.
-    void written(Endpoint endpoint, long nowNanos) {
+    void written(Endpoint endpoint, PathTime now) {
         if (!pendingWritten && endpoint.equals(pending)) {
             pendingWritten = true;
-            pendingUntilNanos = nowNanos + PENDING_NANOS;
+            pendingUntil = now.plus(Timings.ENDPOINT_WRITE);
         }
     }
 
     /// Takes the peer's state from the tunnel's device.
     ///
     /// @param endpoint null if it has none, or one inside the tunnel
-    void observe(PeerState state, @Nullable Endpoint endpoint, Instant now, long nowNanos) {
-        if (Objects.equals(pending, endpoint)
-                || (pendingWritten && pendingUntilNanos - nowNanos <= 0)) {
+    void observe(PeerState state, @Nullable Endpoint endpoint, Instant wallTime, PathTime now) {
+        if (Objects.equals(pending, endpoint) || (pendingWritten && now.hasReached(pendingUntil))) {
             pending = null;
         }
         if (pending == null && !Objects.equals(endpoint, current)) {
             if (current != null && trial != null && trial.previous().equals(endpoint)) {
                 // The peer has not followed, so it has received nothing by the new path.
-                failed.failed(current, TunnelHealth.SILENT, true, nowNanos);
+                failed.failed(current, TunnelHealth.SILENT, true, now);
             }
             Endpoint working = isPeersTrial(endpoint) ? current : null;
-            use(endpoint, nowNanos);
+            use(endpoint, now);
             startTrial(working);
             if (isRelayed()) {
                 attempt.stop(); // its probes would reach the peer's NAT before the hole is punched
             }
         }
         if (trial != null && trial.observed()) {
-            accept(nowNanos);
+            accept(now);
         }
-        if (activity.observe(state, endpoint, now, nowNanos)) {
+        if (activity.observe(state, endpoint, wallTime, now)) {
             everReceived = true;
             lost = broken;
-        } else if (!lost && !isOnTrial() && activity.isUnanswered(nowNanos)) {
+        } else if (!lost && !isOnTrial() && activity.isUnanswered(now)) {
             lost = true;
-            lostNanos = nowNanos;
-            startAttempt(isRelayed(), nowNanos);
+            lostAt = now;
+            startAttempt(isRelayed(), now);
         }
     }
 
@@ -192,25 +169,25 @@ final class PeerPath {
     }
 
     /// Notes that this node's addresses have changed, so that better endpoints may be reachable.
-    void moved(long nowNanos) {
-        schedule.reset(nowNanos);
+    void moved(PathTime now) {
+        schedule.reset(now);
     }
 
-    private void use(@Nullable Endpoint endpoint, long nowNanos) {
+    private void use(@Nullable Endpoint endpoint, PathTime now) {
         PathKind before = kind();
         current = endpoint;
         broken = false;
         trial = null;
-        activity.restart(nowNanos);
+        activity.restart(now);
         if (endpoint != null && !isRelayed()) {
             fallbacks.usedDirect(endpoint);
         }
-        PathKind now = kind();
-        if (now != before && !(PathKind.isConnection(now) && PathKind.isConnection(before))) {
+        PathKind after = kind();
+        if (after != before && !(PathKind.isConnection(after) && PathKind.isConnection(before))) {
             // A better one worked until now, or direct ones were never tried.
-            boolean worse = before != null && now != null && before.isBetterThan(now);
-            boolean regained = before == PathKind.WEBSOCKET_RELAY && now == PathKind.RELAY;
-            schedule.kindChanged(worse || isRelayed(), regained, nowNanos);
+            boolean worse = before != null && after != null && before.isBetterThan(after);
+            boolean regained = before == PathKind.WEBSOCKET_RELAY && after == PathKind.RELAY;
+            schedule.kindChanged(worse || isRelayed(), regained, now);
         }
     }
 
@@ -218,75 +195,75 @@ final class PeerPath {
         return current == null ? null : kinds.apply(current);
     }
 
-    private void heard(long nowNanos) {
-        activity.heard(nowNanos);
+    private void heard(PathTime now) {
+        activity.heard(now);
         lost = broken;
     }
 
     /// Notes that packets of a useful size pass at the endpoint in use.
-    void checkPassed(long nowNanos) {
+    void checkPassed(PathTime now) {
         if (trial != null) {
             trial.checkPassed();
         } else {
-            accept(nowNanos);
+            accept(now);
         }
     }
 
-    private void accept(long nowNanos) {
+    private void accept(PathTime now) {
         failed.passed(Objects.requireNonNull(current));
         fallbacks.passed(current);
         broken = false;
         trial = null;
-        heard(nowNanos);
+        heard(now);
     }
 
     /// Notes a failed check. A WebSocket connection filters nothing, so it is never blamed.
     ///
     /// @param peerWorked whether the peer's previous check passed. If not, a failed trial says more
     ///     about the peer than about the endpoint
-    void checkFailed(TunnelHealth reason, boolean peerWorked, long nowNanos) {
+    void checkFailed(TunnelHealth reason, boolean peerWorked, PathTime now) {
         if (current != null && trial != null) {
-            failed.failed(current, reason, peerWorked, nowNanos);
-            fallBackTo(trial.previous(), nowNanos);
+            failed.failed(current, reason, peerWorked, now);
+            fallBackTo(trial.previous(), now);
         } else if (current != null && reason.blamesPath() && !PathKind.isConnection(kind())) {
-            failed.failed(current, reason, false, nowNanos);
-            giveUpCurrent(nowNanos);
+            failed.failed(current, reason, false, now);
+            giveUpCurrent(now);
         }
     }
 
     /// Notes that the relay in use is no longer a member. An evicted machine may keep forwarding,
     /// but should not see the traffic. The traffic stays there only while no other relay is usable.
-    void relayDeparted(long nowNanos) {
+    void relayDeparted(PathTime now) {
         if (!broken
                 && !isOnTrial()
                 && !fallbacks.relays().isEmpty()
                 && !fallbacks.relays().contains(current)) {
-            giveUpCurrent(nowNanos);
+            giveUpCurrent(now);
         }
     }
 
-    private void giveUpCurrent(long nowNanos) {
-        lostNanos = lost ? lostNanos : nowNanos;
+    private void giveUpCurrent(PathTime now) {
+        lostAt = lost ? lostAt : now;
         lost = true;
         broken = true;
-        startAttempt(isRelayed(), nowNanos);
+        startAttempt(isRelayed(), now);
     }
 
     /// Notes that an endpoint was left while it was failing its check.
-    void leftFailing(Endpoint endpoint, TunnelHealth reason, long nowNanos) {
+    void leftFailing(Endpoint endpoint, TunnelHealth reason, PathTime now) {
         if (kinds.apply(endpoint).isDirectUdp()) {
-            failed.failed(endpoint, reason, false, nowNanos);
+            failed.failed(endpoint, reason, false, now);
         }
     }
 
     /// During a short silence the peer may be running a trial. That is no reason to return to a
     /// failed endpoint, or to leave a relay that still answers.
-    private boolean mayTry(Endpoint endpoint, long nowNanos) {
+    private boolean mayTry(Endpoint endpoint, PathTime now) {
         if (broken && isRelayed() && fallbacks.hasNewRelay()) {
             // A filter near either end would also affect the direct path.
             return kinds.apply(endpoint).isRelay();
         }
-        boolean urgent = broken || isLost(nowNanos, Fallbacks.RELAYED_SILENCE_NANOS);
+        boolean urgent = broken || isLost(now, Timings.RELAY_TURN);
         if (!urgent
                 && !upgrades
                 && everReceived
@@ -296,24 +273,24 @@ final class PeerPath {
         }
         return (lost && !urgent)
                 ? !failed.contains(endpoint)
-                : failed.mayTry(endpoint, urgent, nowNanos);
+                : failed.mayTry(endpoint, urgent, now);
     }
 
-    private void startAttempt(boolean call, long nowNanos) {
-        attempt.start(call, nowNanos);
+    private void startAttempt(boolean call, PathTime now) {
+        attempt.start(call, now);
         schedule.attemptBegan(activity.sentBytes());
     }
 
     /// Notes a probe that the peer sent from this endpoint.
     ///
     /// @return whether to call [#next] now
-    boolean probedFrom(Endpoint endpoint, long nowNanos) {
+    boolean probedFrom(Endpoint endpoint, PathTime now) {
         boolean changed = !endpoint.equals(source) && !endpoint.equals(current);
         source = endpoint;
         attempt.callAnswered();
         boolean helps = changed && (lost || isRelayed());
         if (helps) {
-            joinAttempt(nowNanos);
+            joinAttempt(now);
         }
         return helps;
     }
@@ -322,50 +299,51 @@ final class PeerPath {
     /// it has lost the session.
     ///
     /// @return whether to call [#next] now
-    boolean alertedFrom(Endpoint endpoint, long nowNanos) {
+    boolean alertedFrom(Endpoint endpoint, PathTime now) {
         if (kinds.apply(endpoint) == PathKind.WEBSOCKET_CLIENT
                 && failed.contains(current)
                 && !isOnTrial()) {
-            fallBackTo(endpoint, nowNanos);
+            fallBackTo(endpoint, now);
             return true;
         }
-        return lost && probedFrom(endpoint, nowNanos);
+        return lost && probedFrom(endpoint, now);
     }
 
     /// Notes a call from the peer, which is trying to reach this node directly.
     ///
     /// @return whether to call [#next] now
-    boolean called(long nowNanos) {
+    boolean called(PathTime now) {
         if (isRelayed()) {
-            joinAttempt(nowNanos);
+            joinAttempt(now);
         }
         return isRelayed();
     }
 
-    private void joinAttempt(long nowNanos) {
+    private void joinAttempt(PathTime now) {
         if (!attempt.isRunning()) {
-            startAttempt(false, nowNanos);
+            startAttempt(false, now);
         }
-        attempt.hurry(nowNanos);
+        attempt.hurry(now);
     }
 
     /// Notes the peer's reply to a call.
-    void callReplied(long nowNanos) {
+    void callReplied(PathTime now) {
         attempt.callAnswered();
-        heard(nowNanos);
+        heard(now);
     }
 
     /// Notes a probe reply from this endpoint.
-    void answered(Endpoint endpoint, long nowNanos) {
+    void answered(Endpoint endpoint, PathTime now) {
         if (endpoint.equals(current)) {
-            heard(nowNanos);
+            heard(now);
         } else if (attempt.isRunning()
                 && isWanted(endpoint)
-                && mayTry(endpoint, nowNanos)
+                && mayTry(endpoint, now)
                 && beats(endpoint, attempt.best())) {
-            long graceNanos = isNear(endpoint) && !failed.contains(endpoint) ? 0 : GRACE_NANOS;
+            long graceNanos =
+                    isNear(endpoint) && !failed.contains(endpoint) ? 0 : Timings.BETTER_REPLY;
             attempt.found(
-                    endpoint, nowNanos + graceNanos + (current == null ? headStartNanos() : 0));
+                    endpoint, now.plus(graceNanos + (current == null ? headStartNanos() : 0)));
         }
     }
 
@@ -377,7 +355,7 @@ final class PeerPath {
     }
 
     private long headStartNanos() {
-        return upgrades ? 0 : HEAD_START_NANOS;
+        return upgrades ? 0 : Timings.HEAD_START;
     }
 
     private boolean isWanted(Endpoint endpoint) {
@@ -398,36 +376,36 @@ final class PeerPath {
     }
 
     /// Uses an endpoint without a trial, because it has answered and the current one is of no use.
-    void fallBackTo(Endpoint endpoint, long nowNanos) {
+    void fallBackTo(Endpoint endpoint, PathTime now) {
         if (!endpoint.equals(current)) {
             attempt.stop();
             // The entry point's reply also makes gossip ping it. That handshake would still go to
             // the
             // previous endpoint, and WireGuard would repeat it only after 5 s.
             boolean firstContact = kinds.apply(endpoint) == PathKind.WEBSOCKET && !everReceived;
-            choose(endpoint, firstContact || activity.isHandshakeOverdue(nowNanos), nowNanos);
+            choose(endpoint, firstContact || activity.isHandshakeOverdue(now), now);
         }
     }
 
-    private void choose(Endpoint endpoint, boolean repeatHandshake, long nowNanos) {
-        switchTo(endpoint, direct, nowNanos);
+    private void choose(Endpoint endpoint, boolean repeatHandshake, PathTime now) {
+        switchTo(endpoint, direct, now);
         repeatsHandshake = repeatHandshake;
         lost = false;
     }
 
-    private void switchTo(Endpoint endpoint, List<Endpoint> candidates, long nowNanos) {
+    private void switchTo(Endpoint endpoint, List<Endpoint> candidates, PathTime now) {
         pending = endpoint;
         pendingWritten = false;
         repeatsHandshake = false;
-        use(endpoint, nowNanos);
-        rotation.startTurn(endpoint, candidates, nowNanos);
+        use(endpoint, now);
+        rotation.startTurn(endpoint, candidates, now);
     }
 
     /// Chooses the first endpoint of a peer, and further ones while no session comes up. Call it
     /// after each observation.
     ///
     /// @param candidates best first
-    void tryCandidates(List<Endpoint> candidates, Instant now, long nowNanos) {
+    void tryCandidates(List<Endpoint> candidates, Instant wallTime, PathTime now) {
         Contact contact = activity.contact();
         rotation.observe(activity.sentBytes());
         if (pending != null || isOnTrial()) {
@@ -436,70 +414,67 @@ final class PeerPath {
         Endpoint last =
                 contact.hadSession() ? activity.sessionEndpoint() : isRelayed() ? current : null;
         if (contact.state() == null && last != null) { // the device was restarted
-            switchTo(last, candidates, nowNanos);
+            switchTo(last, candidates, now);
         } else if (candidates.isEmpty() || isRelayed()) {
             rotation.stop();
         } else if (contact.state() == null || current == null) {
-            switchTo(candidates.getFirst(), candidates, nowNanos);
-        } else if (contact.isConnected(now) || isPeerAtCurrent(nowNanos)) {
+            switchTo(candidates.getFirst(), candidates, now);
+        } else if (contact.isConnected(wallTime) || isPeerAtCurrent(now)) {
             rotation.stop();
         } else {
-            Endpoint next = rotation.next(current, !lost, candidates, nowNanos);
+            Endpoint next = rotation.next(current, !lost, candidates, now);
             if (current.equals(next)) {
-                rotation.startTurn(current, candidates, nowNanos);
+                rotation.startTurn(current, candidates, now);
             } else if (next != null) {
-                switchTo(next, candidates, nowNanos);
+                switchTo(next, candidates, now);
             }
         }
     }
 
     /// Whether probes show that the peer is at the endpoint in use, so that guessing cannot help.
-    private boolean isPeerAtCurrent(long nowNanos) {
+    private boolean isPeerAtCurrent(PathTime now) {
         return PathKind.isConnection(kind())
                 ? !lost
-                : failed.contains(current)
-                        && activity.silentNanos(nowNanos) < CandidateRotation.TURN_NANOS;
+                : failed.contains(current) && activity.silentNanos(now) < Timings.CANDIDATE_TURN;
     }
 
-    /// Returns the probes to send now. Call it at [#dueNanos], and after any event.
-    Round next(long nowNanos) {
+    /// Returns the probes to send now. Call it at [#dueAt], and after any event.
+    Round next(PathTime now) {
         if (isOnTrial()) {
             attempt.stop();
             return Round.NONE;
         }
-        if (failed.takeRetry(nowNanos)) {
-            moved(nowNanos);
+        if (failed.takeRetry(now)) {
+            moved(now);
         }
         if (attempt.isRunning()) {
-            finishIfDone(nowNanos);
+            finishIfDone(now);
         }
         if (!attempt.isRunning() && lost) {
-            fallBack(nowNanos);
+            fallBack(now);
         }
-        if (!attempt.isRunning()
-                && schedule.isDue(activity.sentBytes(), nowNanos)
-                && mayImprove()) {
-            startAttempt(isRelayed(), nowNanos);
+        if (!attempt.isRunning() && schedule.isDue(activity.sentBytes(), now) && mayImprove()) {
+            startAttempt(isRelayed(), now);
         }
-        return attempt.isRoundDue(nowNanos) ? round(nowNanos) : Round.NONE;
+        return attempt.isRoundDue(now) ? round(now) : Round.NONE;
     }
 
-    private Round round(long nowNanos) {
-        attempt.beginRound(activity.sentBytes() == 0, nowNanos);
+    private Round round(PathTime now) {
+        attempt.beginRound(activity.sentBytes() == 0, now);
         List<Endpoint> due = probeTargets();
         due.removeIf(each -> !beats(each, attempt.best()));
         return attempt.probes(due, lost ? 0 : schedule.punchingHops());
     }
 
-    private void finishIfDone(long nowNanos) {
-        Endpoint best = attempt.takeBest(nowNanos);
+    private void finishIfDone(PathTime now) {
+        Endpoint best = attempt.takeBest(now);
         if (best != null && isWanted(best)) {
             attempt.stop();
             Endpoint working = (!lost && (everReceived || isIndirect(current))) ? current : null;
             if (working == null) {
-                failed.retriedUrgently(best, nowNanos);
+                failed.retriedUrgently(best, now);
             }
-            choose(best, activity.isHandshakeOverdue(nowNanos), nowNanos);
+            choose(best, activity.isHandshakeOverdue(now), now);
             startTrial(working);
             return;
         }
@@ -507,12 +482,12 @@ final class PeerPath {
         boolean first = !everReceived && !relays.isEmpty();
         boolean relayDied = isRelayed() && !relays.isEmpty() && !relays.contains(current);
         boolean awaited = lost && !isRelayed() && fallbacks.isPeerWaiting();
-        long timeout = first || relayDied || awaited ? FIRST_NANOS : TIMEOUT_NANOS;
+        long timeout = first || relayDied || awaited ? Timings.SHORT_SEARCH : Timings.SEARCH;
         timeout += lost ? headStartNanos() : 0;
         boolean satisfied = !lost && !isImprovable();
-        if (satisfied || attempt.hasFailed(timeout, nowNanos)) {
+        if (satisfied || attempt.hasFailed(timeout, now)) {
             attempt.stop();
-            schedule.attemptEnded(lost, nowNanos);
+            schedule.attemptEnded(lost, now);
         }
     }
 
@@ -548,7 +523,7 @@ final class PeerPath {
         }
         boolean awaited =
                 !fallbacks.relays().isEmpty()
-                        || attempt.lastRoundNanos() - lostNanos < RELAY_SEARCH_NANOS;
+                        || attempt.lastRoundAt().since(lostAt) < Timings.RELAY_SEARCH;
         if (lost && !everReceived && !isRelayed() && fallbacks.peerNeedsRelays() && awaited) {
             all.removeIf(each -> !isNear(each) && !each.equals(source));
         } else if (!lost && current != null) {
@@ -557,21 +532,21 @@ final class PeerPath {
         return new ArrayList<>(all);
     }
 
-    private void fallBack(long nowNanos) {
+    private void fallBack(PathTime now) {
         Endpoint next =
                 broken
-                        ? fallbacks.afterFailure(current, it -> mayTry(it, nowNanos))
-                        : fallbacks.afterSilence(current, activity.silentNanos(nowNanos));
+                        ? fallbacks.afterFailure(current, it -> mayTry(it, now))
+                        : fallbacks.afterSilence(current, activity.silentNanos(now));
         if (next != null) {
-            failed.retriedUrgently(next, nowNanos);
-            boolean repeat = activity.isHandshakeOverdue(nowNanos) && fallbacks.takeHandshake();
-            choose(next, repeat, nowNanos);
+            failed.retriedUrgently(next, now);
+            boolean repeat = activity.isHandshakeOverdue(now) && fallbacks.takeHandshake();
+            choose(next, repeat, now);
         }
     }
 
     /// When [#next] has something to do, unless an event comes first.
-    long dueNanos(long nowNanos) {
-        return attempt.isRunning() ? attempt.dueNanos() : schedule.dueNanos(nowNanos);
+    PathTime dueAt(PathTime now) {
+        return attempt.isRunning() ? attempt.dueAt() : schedule.dueAt(now);
     }
 
     /// The endpoint to set in the tunnel's device; null to keep the one that it has.
@@ -639,8 +614,8 @@ final class PeerPath {
     }
 
     /// Whether the peer has been unreachable for at least this long.
-    boolean isLost(long nowNanos, long sinceNanos) {
-        return lost && nowNanos - lostNanos >= sinceNanos;
+    boolean isLost(PathTime now, long timeoutNanos) {
+        return lost && now.since(lostAt) >= timeoutNanos;
     }
 
     PeerActivity activity() {

@@ -2,18 +2,12 @@
 package warren.agent.peer;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Deadlines;
 import warren.net.Endpoint;
 
 /// Paces the rounds of one search for a peer's endpoint, and remembers the best endpoint that has
 /// replied. A new instance is already running. Pure: time is a parameter.
 final class ProbeAttempt {
-    private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-    /// The probe interval for a peer without traffic. There may be a thousand of those.
-    private static final long IDLE_REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
 
     /// How many rounds include a call.
     private static final int CALLS = 3;
@@ -25,27 +19,28 @@ final class ProbeAttempt {
     private boolean callAnswered;
 
     private int round;
-    private long roundNanos;
-    private long beganNanos;
-    private long dueNanos;
+    private PathTime roundAt;
+    private PathTime beganAt;
+    private PathTime dueAt;
     private @Nullable Endpoint found;
-    private long foundNanos;
+    private PathTime foundAt;
 
-    ProbeAttempt(long nowNanos) {
-        this.beganNanos = nowNanos;
-        this.roundNanos = nowNanos - REPEAT_NANOS;
-        this.dueNanos = nowNanos;
+    ProbeAttempt(PathTime now) {
+        this.beganAt = now;
+        this.foundAt = now;
+        this.roundAt = now.plus(-Timings.SEARCH_ROUND);
+        this.dueAt = now;
     }
 
     /// @param call whether to ask the peer, through the tunnel, to probe this node too
-    void start(boolean call, long nowNanos) {
+    void start(boolean call, PathTime now) {
         running = true;
         calling = call;
         callAnswered = false;
         round = 0;
         found = null;
-        beganNanos = nowNanos;
-        hurry(nowNanos);
+        beganAt = now;
+        hurry(now);
     }
 
     void stop() {
@@ -57,8 +52,8 @@ final class ProbeAttempt {
     }
 
     /// Sends the next round as early as the rate limit allows, which holds whatever the peer does.
-    void hurry(long nowNanos) {
-        dueNanos = Deadlines.later(roundNanos + REPEAT_NANOS, nowNanos);
+    void hurry(PathTime now) {
+        dueAt = PathTime.later(roundAt.plus(Timings.SEARCH_ROUND), now);
     }
 
     void callAnswered() {
@@ -70,15 +65,15 @@ final class ProbeAttempt {
         return found;
     }
 
-    /// @param useNanos when to stop waiting for a better endpoint
-    void found(Endpoint endpoint, long useNanos) {
+    /// @param useAt when to stop waiting for a better endpoint
+    void found(Endpoint endpoint, PathTime useAt) {
         found = endpoint;
-        foundNanos = useNanos;
+        foundAt = useAt;
     }
 
     /// Removes and returns the best endpoint once its wait is over; null until then.
-    @Nullable Endpoint takeBest(long nowNanos) {
-        Endpoint best = foundNanos - nowNanos <= 0 ? found : null;
+    @Nullable Endpoint takeBest(PathTime now) {
+        Endpoint best = now.hasReached(foundAt) ? found : null;
         if (best != null) {
             found = null;
         }
@@ -86,22 +81,22 @@ final class ProbeAttempt {
     }
 
     /// Whether nothing has replied for this long.
-    boolean hasFailed(long timeoutNanos, long nowNanos) {
-        return found == null && nowNanos - beganNanos >= timeoutNanos;
+    boolean hasFailed(long timeoutNanos, PathTime now) {
+        return found == null && now.since(beganAt) >= timeoutNanos;
     }
 
-    boolean isRoundDue(long nowNanos) {
-        return running && dueNanos - nowNanos <= 0;
+    boolean isRoundDue(PathTime now) {
+        return running && now.hasReached(dueAt);
     }
 
-    long lastRoundNanos() {
-        return roundNanos;
+    PathTime lastRoundAt() {
+        return roundAt;
     }
 
     /// @param idle whether the tunnel has never sent anything to the peer
-    void beginRound(boolean idle, long nowNanos) {
-        roundNanos = nowNanos;
-        dueNanos = nowNanos + (idle ? IDLE_REPEAT_NANOS : REPEAT_NANOS);
+    void beginRound(boolean idle, PathTime now) {
+        roundAt = now;
+        dueAt = now.plus(idle ? Timings.IDLE_SEARCH_ROUND : Timings.SEARCH_ROUND);
     }
 
     /// Returns the probes of the round that has begun.
@@ -112,7 +107,7 @@ final class ProbeAttempt {
                 targets, calling && !callAnswered ? punchingHops : 0, calling && round++ < CALLS);
     }
 
-    long dueNanos() {
-        return found == null ? dueNanos : Deadlines.earlier(foundNanos, dueNanos);
+    PathTime dueAt() {
+        return found == null ? dueAt : PathTime.earlier(foundAt, dueAt);
     }
 }

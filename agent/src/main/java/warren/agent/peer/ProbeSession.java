@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.HostNetwork;
@@ -26,9 +25,6 @@ final class ProbeSession {
     /// A peer is busy if the tunnel sends it more than this within a window. Gossip needs less; a
     /// large packet that TCP keeps retransmitting needs more.
     private static final long IDLE_BYTES = 5000;
-
-    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long BUSY_NANOS = 3 * WINDOW_NANOS;
 
     /// Lengths of the IP and UDP headers.
     private static final int V4_HEADERS = 28;
@@ -50,19 +46,19 @@ final class ProbeSession {
     private AtomicBoolean testReply = new AtomicBoolean();
 
     private int reportedMtu;
-    private long windowNanos;
+    private PathTime windowAt;
     private long windowBytes;
-    private long busyUntilNanos;
-    private long sendingUntilNanos;
-    private long turnEndNanos;
+    private PathTime busyUntil;
+    private PathTime sendingUntil;
+    private PathTime turnEndAt;
 
-    ProbeSession(PublicKey publicKey, ProbeKey key, long nowNanos) {
+    ProbeSession(PublicKey publicKey, ProbeKey key, PathTime now) {
         this.publicKey = publicKey;
         this.key = key;
-        this.windowNanos = nowNanos;
-        this.busyUntilNanos = nowNanos;
-        this.sendingUntilNanos = nowNanos;
-        this.turnEndNanos = nowNanos;
+        this.windowAt = now;
+        this.busyUntil = now;
+        this.sendingUntil = now;
+        this.turnEndAt = now;
     }
 
     /// Updates the peer's endpoint and how much the tunnel has sent to it so far.
@@ -71,24 +67,24 @@ final class ProbeSession {
     ///     then counts as busy
     /// @param underlay gives the MTU of the first hop
     void observe(
-            Endpoint now, long sentBytes, boolean uncounted, HostNetwork underlay, long nowNanos) {
-        if (endpoint == null || !now.address().equals(endpoint.address())) {
+            Endpoint at, long sentBytes, boolean uncounted, HostNetwork underlay, PathTime now) {
+        if (endpoint == null || !at.address().equals(endpoint.address())) {
             search = new MtuSearch();
         }
-        endpoint = now;
+        endpoint = at;
         boolean sending = sentBytes - windowBytes > IDLE_BYTES;
         if (sending) {
-            sendingUntilNanos = nowNanos + BUSY_NANOS;
+            sendingUntil = now.plus(Timings.MTU_AFTER_TRAFFIC);
         }
         if (sending || uncounted) {
-            busyUntilNanos = nowNanos + BUSY_NANOS;
+            busyUntil = now.plus(Timings.MTU_AFTER_TRAFFIC);
         }
-        if (sending || nowNanos - windowNanos >= WINDOW_NANOS) {
-            windowNanos = nowNanos;
+        if (sending || now.since(windowAt) >= Timings.TRAFFIC_WINDOW) {
+            windowAt = now;
             windowBytes = sentBytes;
         }
-        if (isBusy(nowNanos)) {
-            search.ceiling(underlay.mtuTo(now.address()), nowNanos);
+        if (isBusy(now)) {
+            search.ceiling(underlay.mtuTo(at.address()), now.nanos());
         }
     }
 
@@ -98,26 +94,26 @@ final class ProbeSession {
     }
 
     /// Like [#isBusy], but judged only by the tunnel's counters.
-    boolean isTunnelBusy(long nowNanos) {
-        return sendingUntilNanos - nowNanos > 0;
+    boolean isTunnelBusy(PathTime now) {
+        return now.isBefore(sendingUntil);
     }
 
-    boolean isBusy(long nowNanos) {
-        return busyUntilNanos - nowNanos > 0;
+    boolean isBusy(PathTime now) {
+        return now.isBefore(busyUntil);
     }
 
     /// Whether the search for the MTU runs.
-    boolean isMeasuring(long nowNanos) {
-        return isBusy(nowNanos) || turnEndNanos - nowNanos > 0;
+    boolean isMeasuring(PathTime now) {
+        return isBusy(now) || now.isBefore(turnEndAt);
     }
 
     /// Runs the search until then, even if the peer is idle.
-    void startTurn(long endNanos) {
-        turnEndNanos = endNanos;
+    void startTurn(PathTime endAt) {
+        turnEndAt = endAt;
     }
 
-    long turnEndNanos() {
-        return turnEndNanos;
+    PathTime turnEndAt() {
+        return turnEndAt;
     }
 
     /// The peer's WireGuard key, from which [#key] is derived.
@@ -159,16 +155,16 @@ final class ProbeSession {
         return reportedMtu != before;
     }
 
-    long dueNanos() {
-        return search.dueNanos();
+    PathTime dueAt() {
+        return new PathTime(search.dueNanos());
     }
 
     /// Returns the MTU probes to send now.
     ///
     /// @param counter of the first probe; the others count up from it
     /// @param pauseNanos see [MtuSearch#next]
-    List<Probe> requests(long counter, long nowNanos, long pauseNanos) {
-        List<Integer> sizes = search.next(nowNanos, pauseNanos);
+    List<Probe> requests(long counter, PathTime now, long pauseNanos) {
+        List<Integer> sizes = search.next(now.nanos(), pauseNanos);
         if (!sizes.isEmpty()) {
             pending.clear();
         }
@@ -195,13 +191,13 @@ final class ProbeSession {
         return testReply;
     }
 
-    void answered(Probe answer, long nowNanos) {
+    void answered(Probe answer, PathTime now) {
         if (testCounters.remove(answer.counter())) {
             testReply.set(true);
         }
         Integer size = pending.remove(answer.counter());
         if (size != null) {
-            search.answered(size, nowNanos);
+            search.answered(size, now.nanos());
         }
     }
 }

@@ -9,10 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Deadlines;
 import warren.agent.host.ProbeSocket;
 import warren.agent.kernel.HostNetwork;
 import warren.cluster.node.NodeId;
@@ -28,28 +26,12 @@ import warren.wireguard.X25519;
 /// Seals, sends and authenticates probes, and paces path MTU discovery. Confined to the `paths`
 /// loop.
 final class Prober implements PathFinder.Outbox {
-    /// How long a measured MTU is relied on before it is confirmed.
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// With many busy peers, each adds this much to the pause: at most 50 rounds start per second.
-    private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    /// The same for a peer that may use VXLAN. It counts as busy even when it is idle, so all such
-    /// peers together get one round per second.
-    private static final long VXLAN_SHARE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /// How many rounds start at once, and the gap before the next. The socket's buffer holds them.
+    /// How many rounds start at once. The socket's buffer holds their probes.
     private static final int BURST = 8;
-
-    private static final long GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /// Below this, the smallest MTU that IPv6 allows inside the tunnel does not fit the path.
     private static final int WIDE_MTU = HostNetwork.MIN_MTU + HostNetwork.OVERHEAD;
-
-    /// Idle paths whose MTU is below [#WIDE_MTU] take turns to be measured, one in this time.
-    /// `doctor` reports such a path, so the measurement must not outlast the fault.
-    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /// An authenticated probe or reply.
     record Received(Peer peer, ProbeSession session, Probe probe) {}
@@ -64,13 +46,13 @@ final class Prober implements PathFinder.Outbox {
     /// Starts with the current time, so that it does not repeat after a restart.
     private long counter;
 
-    private long turnNanos;
+    private PathTime turnAt;
 
     /// @param onSent takes the counter of each request
-    Prober(Instant now, long nowNanos, LongConsumer onSent) {
+    Prober(Instant wallTime, PathTime now, LongConsumer onSent) {
         this.onSent = onSent;
-        this.turnNanos = nowNanos;
-        this.counter = now.toEpochMilli();
+        this.turnAt = now;
+        this.counter = wallTime.toEpochMilli();
     }
 
     void start(ProbeSocket open) {
@@ -93,7 +75,7 @@ final class Prober implements PathFinder.Outbox {
 
     /// Derives the probe key of each new peer, and again when either WireGuard key has changed.
     void updateKeys(
-            Collection<Peer> peers, Map<NodeId, PeerState> states, PrivateKey key, long nowNanos) {
+            Collection<Peer> peers, Map<NodeId, PeerState> states, PrivateKey key, PathTime now) {
         PublicKey own = curve.publicKey(key);
         if (Objects.equals(own, ownKey) && hasAllKeys(peers, states)) {
             return;
@@ -113,7 +95,7 @@ final class Prober implements PathFinder.Outbox {
                 if (shared == null) {
                     continue;
                 } else if (session == null) {
-                    session = new ProbeSession(state.publicKey(), shared, nowNanos);
+                    session = new ProbeSession(state.publicKey(), shared, now);
                     peer.setSession(session);
                 } else {
                     session.rekey(state.publicKey(), shared);
@@ -187,32 +169,32 @@ final class Prober implements PathFinder.Outbox {
     /// Sends the MTU probes that are due, and returns when to call again.
     ///
     /// @param onChange called if a peer's MTU has changed
-    long measure(Collection<Peer> peers, Runnable onChange, long nowNanos) {
+    PathTime measure(Collection<Peer> peers, Runnable onChange, PathTime now) {
         int busyCount = 0;
         int vxlanCount = 0;
         for (Peer peer : peers) {
             ProbeSession session = peer.session();
-            busyCount += session != null && session.isBusy(nowNanos) ? 1 : 0;
+            busyCount += session != null && session.isBusy(now) ? 1 : 0;
             vxlanCount += peer.vxlan() != null ? 1 : 0;
         }
         busy = busyCount > 0;
-        long pauseNanos = Math.max(PAUSE_NANOS, busyCount * SHARE_NANOS);
-        long vxlanPauseNanos = Math.max(pauseNanos, vxlanCount * VXLAN_SHARE_NANOS);
-        long dueNanos = giveTurn(peers, nowNanos);
+        long pauseNanos = Math.max(Timings.MTU_PAUSE, busyCount * Timings.MTU_SHARE);
+        long vxlanPauseNanos = Math.max(pauseNanos, vxlanCount * Timings.VXLAN_MTU_SHARE);
+        PathTime dueAt = giveTurn(peers, now);
         int rounds = 0;
         for (Peer peer : peers) {
             ProbeSession session = peer.session();
-            if (session == null || !session.isMeasuring(nowNanos) || !isMeasurable(peer)) {
+            if (session == null || !session.isMeasuring(now) || !isMeasurable(peer)) {
                 continue;
             }
-            if (peer.health().isHeldBack(nowNanos)) {
+            if (peer.health().isHeldBack(now)) {
                 continue; // MTU probes would add to the congestion, and mistake it for a small MTU
             }
             if (rounds == BURST) {
-                return nowNanos + GAP_NANOS;
+                return now.plus(Timings.MTU_BURST_GAP);
             }
-            long pause = session.isTunnelBusy(nowNanos) ? pauseNanos : vxlanPauseNanos;
-            List<Probe> requests = session.requests(counter, nowNanos, pause);
+            long pause = session.isTunnelBusy(now) ? pauseNanos : vxlanPauseNanos;
+            List<Probe> requests = session.requests(counter, now, pause);
             counter += requests.size();
             rounds += requests.isEmpty() ? 0 : 1;
             for (Probe request : requests) {
@@ -228,9 +210,9 @@ final class Prober implements PathFinder.Outbox {
             if (changed) {
                 onChange.run();
             }
-            dueNanos = Deadlines.earlier(dueNanos, session.dueNanos());
+            dueAt = PathTime.earlier(dueAt, session.dueAt());
         }
-        return dueNanos;
+        return dueAt;
     }
 
     private static boolean isMeasurable(Peer peer) {
@@ -239,11 +221,11 @@ final class Prober implements PathFinder.Outbox {
     }
 
     /// Gives a turn to the narrow path that has waited longest, and returns when to call again.
-    private long giveTurn(Collection<Peer> peers, long nowNanos) {
-        if (turnNanos - nowNanos > 0) {
-            return turnNanos;
+    private PathTime giveTurn(Collection<Peer> peers, PathTime now) {
+        if (now.isBefore(turnAt)) {
+            return turnAt;
         }
-        turnNanos = nowNanos + TURN_NANOS;
+        turnAt = now.plus(Timings.NARROW_PATH_TURN);
         ProbeSession next = null;
         for (Peer peer : peers) {
             ProbeSession session = peer.session();
@@ -251,15 +233,15 @@ final class Prober implements PathFinder.Outbox {
                     && isNarrow(session.mtu())
                     && peer.endpoints().alive()
                     && isMeasurable(peer)
-                    && (next == null || session.turnEndNanos() - next.turnEndNanos() < 0)) {
+                    && (next == null || session.turnEndAt().isBefore(next.turnEndAt()))) {
                 next = session;
             }
         }
         if (next == null) {
-            return nowNanos + IDLE_NANOS;
+            return now.plus(Timings.IDLE_MTU_WAKE_UP);
         }
-        next.startTurn(nowNanos + PAUSE_NANOS);
-        return turnNanos;
+        next.startTurn(now.plus(Timings.MTU_PAUSE));
+        return turnAt;
     }
 
     private static boolean isNarrow(int mtu) {

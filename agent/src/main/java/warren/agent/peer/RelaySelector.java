@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,18 +26,14 @@ final class RelaySelector {
     /// How many members are tried as relays at once.
     private static final int SEARCHED = 4;
 
-    /// How long a node without NAT keeps its relays after the last use. A peer's reboot is enough
-    /// to make it select relays, and each relay runs a process for as long as it has clients.
-    private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(10);
-
     private final Relays relays;
     private final RelayEndpoints endpoints;
     private final NavigableMap<NodeId, Peer> peers;
     private List<NodeId> announced = List.of();
     private Map<NodeId, Endpoint> usable = Map.of();
 
-    /// When to withdraw the announced relays; empty while there are none, or they are needed.
-    private OptionalLong withdrawalNanos = OptionalLong.empty();
+    /// When to withdraw the announced relays; null while there are none, or they are needed.
+    private @Nullable PathTime withdrawalAt;
 
     private boolean withdrawn;
 
@@ -62,24 +56,24 @@ final class RelaySelector {
     }
 
     /// Whether [#select] is due although no peer has changed.
-    boolean isStale(long nowNanos) {
-        return !relays.usable().equals(usable) || isWithdrawalDue(nowNanos);
+    boolean isStale(PathTime now) {
+        return !relays.usable().equals(usable) || isWithdrawalDue(now);
     }
 
-    private boolean isWithdrawalDue(long nowNanos) {
-        return withdrawalNanos.isPresent() && withdrawalNanos.getAsLong() - nowNanos <= 0;
+    private boolean isWithdrawalDue(PathTime now) {
+        return withdrawalAt != null && now.hasReached(withdrawalAt);
     }
 
     /// Withdraws relays that have been unused for long. While none of them replies, they are kept:
     /// only members outside a NAT can tell this node that it is behind one.
-    private void withdrawIfUnused(long nowNanos) {
+    private void withdrawIfUnused(PathTime now) {
         if (announced.stream().noneMatch(relays::isUsable)
                 || peers.values().stream().anyMatch(RelaySelector::needsRelay)) {
-            withdrawalNanos = OptionalLong.empty();
-        } else if (withdrawalNanos.isEmpty()) {
-            withdrawalNanos = OptionalLong.of(nowNanos + UNUSED_NANOS);
-        } else if (isWithdrawalDue(nowNanos)) {
-            withdrawalNanos = OptionalLong.empty();
+            withdrawalAt = null;
+        } else if (withdrawalAt == null) {
+            withdrawalAt = now.plus(Timings.UNUSED_RELAY);
+        } else if (isWithdrawalDue(now)) {
+            withdrawalAt = null;
             announced = List.of();
             withdrawn = true;
         }
@@ -96,8 +90,8 @@ final class RelaySelector {
     /// Decides which relays to register with. A node behind NAT registers with all that others
     /// announce, so that they can reach it there. Any other node does so when it needs a relay
     /// itself.
-    void select(NodeId self, long nowNanos) {
-        withdrawIfUnused(nowNanos);
+    void select(NodeId self, PathTime now) {
+        withdrawIfUnused(now);
         List<NodeId> others = new ArrayList<>();
         boolean needed = !announced.isEmpty();
         for (Peer peer : peers.values()) {
@@ -127,7 +121,7 @@ final class RelaySelector {
                 at.put(each, endpoints.add(each, tunnel, peer.endpoints().alive()));
             }
         }
-        relays.want(wanted, at, entryPoints, nowNanos);
+        relays.want(wanted, at, entryPoints, now);
         // Without UDP, a relay on the same LAN still replies, but reaches nobody else.
         Collection<NodeId> allowed = entryPoints.isEmpty() ? peers.keySet() : candidates;
         announced =

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import warren.agent.host.Deadlines;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
@@ -19,17 +17,6 @@ import warren.net.Endpoint;
 /// Keeps this node registered with relays, and tracks which of them reply. Pure: time is a
 /// parameter.
 final class Relays {
-    /// Shorter than the 30 s after which common NATs forget a UDP mapping.
-    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(25);
-
-    /// The probe interval for a relay that carries traffic, so that a failure shows within seconds.
-    private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /// The pause after the first unanswered probe. Each further one adds as much.
-    private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-
-    /// The same over WebSocket, where a probe may wait behind a TCP retransmission.
-    private static final long WEBSOCKET_REPEAT_NANOS = 3 * REPEAT_NANOS;
 
     /// A relay that leaves three probes in a row unanswered counts as dead.
     private static final int TRIES = 3;
@@ -40,15 +27,18 @@ final class Relays {
     private static final class Entry {
         private final Endpoint at;
         private final long repeatNanos;
-        private long dueNanos;
+        private PathTime dueAt;
         private int unanswered;
         private boolean registered;
         private boolean busy;
 
-        Entry(Endpoint at, boolean overWebSocket, long dueNanos) {
-            this.repeatNanos = overWebSocket ? WEBSOCKET_REPEAT_NANOS : REPEAT_NANOS;
+        Entry(Endpoint at, boolean overWebSocket, PathTime dueAt) {
+            this.repeatNanos =
+                    overWebSocket
+                            ? Timings.WEBSOCKET_REGISTRATION_RETRY
+                            : Timings.REGISTRATION_RETRY;
             this.at = at;
-            this.dueNanos = dueNanos;
+            this.dueAt = dueAt;
         }
     }
 
@@ -62,41 +52,41 @@ final class Relays {
             Set<NodeId> wanted,
             Map<NodeId, Endpoint> reached,
             Set<NodeId> overWebSocket,
-            long nowNanos) {
+            PathTime now) {
         entries.keySet().retainAll(wanted);
         reached.forEach(
                 (id, at) -> {
                     Entry entry = entries.get(id);
                     if (entry == null || !entry.at.equals(at)) {
-                        entries.put(id, new Entry(at, overWebSocket.contains(id), nowNanos));
+                        entries.put(id, new Entry(at, overWebSocket.contains(id), now));
                     }
                 });
     }
 
     /// Sets the relays that carry traffic, or are about to. They are probed at once, since the NAT
     /// mapping of a registration may be gone, and then more often.
-    void use(Set<Endpoint> inUse, long nowNanos) {
+    void use(Set<Endpoint> inUse, PathTime now) {
         for (Entry entry : entries.values()) {
             boolean before = entry.busy;
             entry.busy = inUse.contains(entry.at);
             if (entry.busy && !before && entry.unanswered == 0) {
-                entry.dueNanos = nowNanos;
+                entry.dueAt = now;
             }
         }
     }
 
     /// Registers again with all relays at once, after this node's address has changed.
-    void reregister(long nowNanos) {
-        entries.values().forEach(entry -> entry.dueNanos = nowNanos);
+    void reregister(PathTime now) {
+        entries.values().forEach(entry -> entry.dueAt = now);
     }
 
     /// Ends the backoff for a relay whose member is alive again. After a long partition the relay
     /// has dropped the registration, and the next probe could be 25 s away.
-    void revived(NodeId relay, long nowNanos) {
+    void revived(NodeId relay, PathTime now) {
         Entry entry = entries.get(relay);
         if (entry != null && entry.unanswered > TRIES) {
             entry.unanswered = TRIES + 1;
-            entry.dueNanos = nowNanos;
+            entry.dueAt = now;
         }
     }
 
@@ -108,7 +98,7 @@ final class Relays {
         }
         for (Entry entry : entries.values()) {
             if ((entry.unanswered == 0 && !entry.busy) || entry.unanswered > TRIES) {
-                entry.dueNanos -= totalNanos - lagNanos;
+                entry.dueAt = entry.dueAt.plus(lagNanos - totalNanos);
             }
         }
         lagNanos = totalNanos;
@@ -116,34 +106,41 @@ final class Relays {
     }
 
     /// Returns the relays to probe now.
-    Map<NodeId, Endpoint> dueProbes(long nowNanos) {
+    Map<NodeId, Endpoint> dueProbes(PathTime now) {
         Map<NodeId, Endpoint> due = new HashMap<>();
         entries.forEach(
                 (id, entry) -> {
-                    if (entry.dueNanos - nowNanos <= 0) {
+                    if (now.hasReached(entry.dueAt)) {
                         due.put(id, entry.at);
                         entry.unanswered++;
                         long pause = entry.repeatNanos;
-                        entry.dueNanos =
-                                nowNanos + Math.min(REFRESH_NANOS, entry.unanswered * pause);
+                        entry.dueAt =
+                                now.plus(
+                                        Math.min(
+                                                Timings.REGISTRATION_REFRESH,
+                                                entry.unanswered * pause));
                     }
                 });
         return due;
     }
 
-    void answered(NodeId relay, long nowNanos) {
+    void answered(NodeId relay, PathTime now) {
         Entry entry = entries.get(relay);
         if (entry != null) {
             entry.registered = true;
             entry.unanswered = 0;
-            entry.dueNanos = nowNanos + (entry.busy ? BUSY_NANOS : REFRESH_NANOS);
+            entry.dueAt =
+                    now.plus(
+                            entry.busy
+                                    ? Timings.BUSY_REGISTRATION_REFRESH
+                                    : Timings.REGISTRATION_REFRESH);
         }
     }
 
-    long dueNanos(long nowNanos) {
+    PathTime dueAt(PathTime now) {
         return entries.values().stream()
-                .mapToLong(it -> it.dueNanos)
-                .reduce(nowNanos + REFRESH_NANOS, Deadlines::earlier);
+                .map(it -> it.dueAt)
+                .reduce(now.plus(Timings.REGISTRATION_REFRESH), PathTime::earlier);
     }
 
     /// Whether this node is registered with the relay, and it still replies.
@@ -176,8 +173,8 @@ final class Relays {
     /// Chooses the relays that this node announces. It keeps the current ones while they reply.
     ///
     /// @param candidates best first
-    List<NodeId> choose(List<NodeId> now, List<NodeId> candidates) {
-        List<NodeId> chosen = new ArrayList<>(now.stream().filter(this::isUsable).toList());
+    List<NodeId> choose(List<NodeId> current, List<NodeId> candidates) {
+        List<NodeId> chosen = new ArrayList<>(current.stream().filter(this::isUsable).toList());
         for (NodeId each : candidates) {
             if (chosen.size() < NodeContent.MAX_RELAYS
                     && isUsable(each)
@@ -186,7 +183,7 @@ final class Relays {
             }
         }
         // Without a replacement, keep a relay that is briefly silent.
-        return chosen.isEmpty() ? now : List.copyOf(chosen);
+        return chosen.isEmpty() ? current : List.copyOf(chosen);
     }
 
     /// Ranks the possible relays. Those that others already announce come first, up to [#MAX_USERS]

@@ -2,7 +2,6 @@
 package warren.agent.peer;
 
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import warren.cluster.node.BoundedMap;
 import warren.cluster.node.NodeId;
@@ -13,8 +12,6 @@ import warren.cluster.node.NodeId;
 final class RoundTrips {
     /// Fewer slow peers say nothing about this node.
     private static final int MIN_PEERS = 3;
-
-    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private record Sample(long roundTripNanos, long atNanos) {}
 
@@ -49,7 +46,7 @@ final class RoundTrips {
     /// than three.
     long typicalNanos() {
         long hostNanos = host.getAsLong();
-        samples.values().removeIf(it -> hostNanos - it.atNanos > SAMPLE_NANOS);
+        samples.values().removeIf(it -> hostNanos - it.atNanos > Timings.ROUND_TRIP_MEMORY);
         int count = samples.size();
         if (count < MIN_PEERS) {
             return 0;

@@ -7,33 +7,30 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
 
 /// The entry points for which [EntryPoints] has no room. A node that reaches nobody cannot tell
 /// which of them are running, so it tests them in turn. Pure: time is a parameter.
 final class SpareEntryPoints {
-    /// [EntryPoints#MAX] tests start in each step. A test of a dead host holds a thread for 4 s.
-    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EntryPoints.Outbox outbox;
 
     /// When each may be tested again, in the order of their turns.
-    private final SequencedMap<Peer, Long> turns = new LinkedHashMap<>();
+    private final SequencedMap<Peer, PathTime> turns = new LinkedHashMap<>();
 
     private final SequencedSet<Peer> passed = new LinkedHashSet<>();
-    private long dueNanos;
+    private PathTime dueAt;
 
-    SpareEntryPoints(EntryPoints.Outbox outbox, long nowNanos) {
+    SpareEntryPoints(EntryPoints.Outbox outbox, PathTime now) {
         this.outbox = outbox;
-        this.dueNanos = nowNanos;
+        this.dueAt = now;
     }
 
-    void update(List<Peer> spares, long nowNanos) {
+    void update(List<Peer> spares, PathTime now) {
         turns.keySet().retainAll(Set.copyOf(spares));
         passed.retainAll(turns.keySet());
-        spares.forEach(it -> turns.putIfAbsent(it, nowNanos));
+        spares.forEach(it -> turns.putIfAbsent(it, now));
     }
 
     boolean isEmpty() {
@@ -43,25 +40,25 @@ final class SpareEntryPoints {
     /// Starts the tests that are due.
     ///
     /// @param pauseNanos the least time between two tests of one entry point
-    void test(long pauseNanos, long nowNanos) {
-        if (dueNanos - nowNanos > 0) {
+    void test(long pauseNanos, PathTime now) {
+        if (now.isBefore(dueAt)) {
             return;
         }
-        dueNanos = nowNanos + STEP_NANOS;
+        dueAt = now.plus(Timings.SPARE_TEST_STEP);
         List<Peer> due =
                 turns.entrySet().stream()
-                        .filter(it -> it.getValue() - nowNanos <= 0)
+                        .filter(it -> now.hasReached(it.getValue()))
                         .limit(EntryPoints.MAX)
                         .map(it -> it.getKey())
                         .toList();
         for (Peer peer : due) {
-            turns.putLast(peer, nowNanos + pauseNanos);
+            turns.putLast(peer, now.plus(pauseNanos));
             outbox.test(peer.id(), false);
         }
     }
 
-    long dueNanos() {
-        return dueNanos;
+    PathTime dueAt() {
+        return dueAt;
     }
 
     void passed(NodeId id) {
@@ -70,13 +67,13 @@ final class SpareEntryPoints {
 
     /// Hands out a spare that has passed its test, and takes `silent` in its place. Returns null
     /// and changes nothing if none has passed.
-    @Nullable Peer exchange(Peer silent, long nowNanos) {
+    @Nullable Peer exchange(Peer silent, PathTime now) {
         if (passed.isEmpty()) {
             return null;
         }
         Peer found = passed.removeFirst();
         turns.remove(found);
-        turns.putLast(silent, nowNanos);
+        turns.putLast(silent, now);
         return found;
     }
 }

@@ -3,7 +3,6 @@ package warren.agent.peer;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.TunnelHealth;
@@ -15,16 +14,15 @@ import warren.agent.map.TunnelHealth;
 /// adds a small request and a probe outside the tunnel, whose replies show what kind of fault it
 /// is.
 final class TunnelCheck {
-    static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /// The largest packet that the tunnel carries over the smallest supported path MTU.
     static final int USEFUL_SIZE = HostNetwork.MIN_MTU - HostNetwork.OVERHEAD;
 
     /// How long a symptom must last. WireGuard repeats a lost handshake after 5 s.
-    private static final int ROUNDS = 12;
+    static final int ROUNDS = 12;
 
     /// A trial that fails interrupts traffic, so it is short.
-    private static final int TRIAL_ROUNDS = 4;
+    static final int TRIAL_ROUNDS = 4;
 
     /// Once a request was lost, most of a burst must be answered, so that a lucky packet proves
     /// nothing. A path that delivers 30% of packets answers six of eight in 1% of rounds, and a

@@ -4,10 +4,7 @@ package warren.agent.peer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import warren.agent.host.Deadlines;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
@@ -16,61 +13,56 @@ import warren.net.IpAddress;
 /// VXLAN has no counters per peer, so busy and idle peers take turns at one constant rate. A fault
 /// near this node affects all peers, so when one path fails or recovers, all others are tested.
 final class VxlanChecker {
-    /// The time between two turns.
-    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    /// The shortest time between two turns of the same peer.
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final PathRequests requests;
 
-    private long roundNanos;
-    private long turnNanos;
+    private PathTime roundAt;
+    private PathTime turnAt;
     private boolean hasPaths;
     private boolean working;
 
-    VxlanChecker(PathRequests requests, long nowNanos) {
+    VxlanChecker(PathRequests requests, PathTime now) {
         this.requests = requests;
-        this.roundNanos = nowNanos;
-        this.turnNanos = nowNanos;
+        this.roundAt = now;
+        this.turnAt = now;
     }
 
-    void run(Collection<Peer> all, long nowNanos) {
-        if (roundNanos - nowNanos > 0) {
+    void run(Collection<Peer> all, PathTime now) {
+        if (now.isBefore(roundAt)) {
             working = true; // an event may have requested a check
             return;
         }
         List<Peer> peers = all.stream().filter(peer -> peer.vxlan() != null).toList();
-        request(peers, nowNanos);
+        request(peers, now);
         hasPaths = !peers.isEmpty();
         working = false;
         for (Peer peer : peers) {
             boolean tunnelWorks = peer.endpoints().alive() && !peer.health().health().isFailure();
-            working |= path(peer).run(new Sender(peer), tunnelWorks, nowNanos);
+            working |= path(peer).run(new Sender(peer), tunnelWorks, now);
         }
         if (working) {
-            roundNanos = nowNanos + TunnelCheck.ROUND_NANOS;
+            roundAt = now.plus(Timings.CHECK_ROUND);
         }
     }
 
-    private void request(List<Peer> peers, long nowNanos) {
+    private void request(List<Peer> peers, PathTime now) {
         boolean changed = false;
         VxlanPath next = null;
         for (Peer peer : peers) {
             VxlanPath path = path(peer);
             changed |= path.takeChange();
             if (peer.endpoints().alive()
-                    && (next == null || path.testedNanos() - next.testedNanos() < 0)) {
+                    && (next == null || path.testedAt().isBefore(next.testedAt()))) {
                 next = path;
             }
         }
         if (changed) {
-            peers.forEach(peer -> path(peer).request(nowNanos));
+            peers.forEach(peer -> path(peer).request(now));
         }
-        if (turnNanos - nowNanos <= 0) {
-            turnNanos = nowNanos + TURN_NANOS;
-            if (next != null && nowNanos - next.testedNanos() >= PAUSE_NANOS) {
-                next.request(nowNanos);
+        if (now.hasReached(turnAt)) {
+            turnAt = now.plus(Timings.VXLAN_TURN);
+            if (next != null && now.since(next.testedAt()) >= Timings.CHECK_PAUSE) {
+                next.request(now);
             }
         }
     }
@@ -80,11 +72,11 @@ final class VxlanChecker {
     }
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.
-    long dueNanos(long otherwise) {
+    PathTime dueAt(PathTime otherwise) {
         if (working) {
-            return Deadlines.earlier(roundNanos, otherwise);
+            return PathTime.earlier(roundAt, otherwise);
         }
-        return hasPaths ? Deadlines.earlier(turnNanos, otherwise) : otherwise;
+        return hasPaths ? PathTime.earlier(turnAt, otherwise) : otherwise;
     }
 
     private final class Sender implements VxlanPath.Outbox {
@@ -95,29 +87,29 @@ final class VxlanChecker {
         }
 
         @Override
-        public void probe(Endpoint to, LongConsumer onReply) {
+        public void probe(Endpoint to, Consumer<PathTime> onReply) {
             VxlanPath path = path(peer);
             requests.probe(
                     peer,
                     to,
                     ProbeLengths.VXLAN,
-                    (reply, nowNanos) -> {
+                    (reply, now) -> {
                         boolean wasOpen = path.isOpen();
                         // VXLAN does not work through a NAT.
                         if (peer.seesOwnAddress(Objects.requireNonNull(reply.seen()))) {
-                            onReply.accept(nowNanos);
+                            onReply.accept(now);
                         }
                         return path.isOpen() && !wasOpen;
                     });
         }
 
         @Override
-        public void ping(IpAddress to, boolean large, LongConsumer onReply) {
+        public void ping(IpAddress to, boolean large, Consumer<PathTime> onReply) {
             requests.ping(
                     to,
                     large ? peer.selected().mtu() : 0,
-                    (_, nowNanos) -> {
-                        onReply.accept(nowNanos);
+                    (_, now) -> {
+                        onReply.accept(now);
                         return true;
                     });
         }

@@ -3,9 +3,7 @@ package warren.agent.peer;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.TunnelHealth;
@@ -20,11 +18,6 @@ import warren.net.IpAddress;
 /// which ping the peer's own overlay address and so take the same route as container traffic. Some
 /// hosts drop such pings even when they arrive by WireGuard. Their checks use probes instead.
 final class VxlanPath {
-    /// The time between attempts to open the path.
-    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /// How long attempts are frequent. After that, the path is reported as blocked.
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(16);
 
     /// An attempt needs this many replies in a row, which a path with heavy loss does not deliver.
     private static final int PROBES = 8;
@@ -32,14 +25,14 @@ final class VxlanPath {
     /// After this many pings through WireGuard without a reply, one per step, the peer is taken to
     /// drop pings. That outlasts a failing check of the peer, during which its replies go by VXLAN
     /// and may be lost.
-    private static final int PINGS = 10;
+    static final int PINGS = 10;
 
     /// Each `onReply` takes the time of the reply.
     interface Outbox {
-        void probe(Endpoint to, LongConsumer onReply);
+        void probe(Endpoint to, Consumer<PathTime> onReply);
 
         /// @param large whether the packet is as large as those that containers may send
-        void ping(IpAddress to, boolean large, LongConsumer onReply);
+        void ping(IpAddress to, boolean large, Consumer<PathTime> onReply);
 
         /// Asks the peer's agent for the peer's own addresses in the overlay network.
         void askAddresses(Consumer<IpAddress> onEach);
@@ -66,17 +59,17 @@ final class VxlanPath {
     private boolean requested;
     private boolean peerRetries;
     private boolean changed;
-    private long dueNanos;
-    private long testedNanos;
+    private PathTime dueAt;
+    private PathTime testedAt;
 
     /// When the path last worked. Any time in which no probe may be sent counts too.
-    private long workedNanos;
+    private PathTime workedAt;
 
-    VxlanPath(IpAddress address, long startNanos) {
+    VxlanPath(IpAddress address, PathTime startedAt) {
         this.endpoint = Endpoint.of(address, VxlanDevice.PORT);
-        this.dueNanos = startNanos;
-        this.testedNanos = startNanos;
-        this.workedNanos = startNanos;
+        this.dueAt = startedAt;
+        this.testedAt = startedAt;
+        this.workedAt = startedAt;
     }
 
     IpAddress address() {
@@ -87,30 +80,30 @@ final class VxlanPath {
         return open;
     }
 
-    boolean isBlocked(long nowNanos) {
-        return failed.confirmed(nowNanos) != null || (!open && hasTimedOut(nowNanos));
+    boolean isBlocked(PathTime now) {
+        return failed.confirmed(now) != null || (!open && hasTimedOut(now));
     }
 
-    private boolean hasTimedOut(long nowNanos) {
-        return nowNanos - workedNanos > TIMEOUT_NANOS;
+    private boolean hasTimedOut(PathTime now) {
+        return now.since(workedAt) > Timings.VXLAN_BLOCKED;
     }
 
     /// When the last check or attempt began, or was requested.
-    long testedNanos() {
-        return testedNanos;
+    PathTime testedAt() {
+        return testedAt;
     }
 
     /// Asks for a check if the path is open, and otherwise for an attempt to open it.
-    void request(long nowNanos) {
+    void request(PathTime now) {
         requested = check == null;
-        testedNanos = nowNanos;
+        testedAt = now;
     }
 
     /// Notes the peer's probe to this node's VXLAN port, and joins the peer's retry. Both
     /// directions must be open at once where a strict reverse path filter drops the pings
     /// otherwise.
-    void probed(long nowNanos) {
-        if (!open && failed.mayTry(endpoint, true, nowNanos)) {
+    void probed(PathTime now) {
+        if (!open && failed.mayTry(endpoint, true, now)) {
             peerRetries = true;
             requested = true;
         }
@@ -132,39 +125,39 @@ final class VxlanPath {
     /// Sends one round, and returns whether another round should follow soon.
     ///
     /// @param tunnelWorks whether WireGuard reaches the peer and its agent
-    boolean run(Outbox outbox, boolean tunnelWorks, long nowNanos) {
+    boolean run(Outbox outbox, boolean tunnelWorks, PathTime now) {
         if (open && check == null && requested && routed) {
             requested = false;
             trial = tunnelWorks && failed.contains(endpoint);
             check = new TunnelCheck(trial, false, !pinged.isEmpty());
         }
         if (check != null) {
-            advance(check, outbox, nowNanos);
+            advance(check, outbox, now);
             return true;
         }
-        return open ? requested && routed : tryToOpen(outbox, tunnelWorks, nowNanos);
+        return open ? requested && routed : tryToOpen(outbox, tunnelWorks, now);
     }
 
-    private boolean tryToOpen(Outbox outbox, boolean tunnelWorks, long nowNanos) {
-        boolean _ = failed.takeRetry(nowNanos);
-        boolean due = dueNanos - nowNanos <= 0;
+    private boolean tryToOpen(Outbox outbox, boolean tunnelWorks, PathTime now) {
+        boolean _ = failed.takeRetry(now);
+        boolean due = now.hasReached(dueAt);
         boolean pinging = pingsLeft > 0 && tunnelWorks;
         if (pinging && due) {
-            dueNanos = nowNanos + STEP_NANOS;
+            dueAt = now.plus(Timings.VXLAN_ATTEMPT);
             if (--pingsLeft == 0) {
                 pinged.clear();
             }
             testPings(outbox);
         }
         boolean undecided = pinging || (pingsLeft > 0 && pinged.isEmpty());
-        if (undecided || !failed.mayTry(endpoint, peerRetries || !tunnelWorks, nowNanos)) {
-            workedNanos = nowNanos;
+        if (undecided || !failed.mayTry(endpoint, peerRetries || !tunnelWorks, now)) {
+            workedAt = now;
             return pinging;
         }
-        boolean wanted = requested || !hasTimedOut(nowNanos);
+        boolean wanted = requested || !hasTimedOut(now);
         if (wanted && due) {
             requested = false;
-            dueNanos = nowNanos + STEP_NANOS;
+            dueAt = now.plus(Timings.VXLAN_ATTEMPT);
             sendProbes(outbox, PROBES);
         }
         return wanted;
@@ -173,14 +166,13 @@ final class VxlanPath {
     /// Finds out whether the peer answers pings to its overlay address.
     private void testPings(Outbox outbox) {
         outbox.askAddresses(
-                address ->
-                        outbox.ping(address, false, nowNanos -> pingAnswered(address, nowNanos)));
+                address -> outbox.ping(address, false, now -> pingAnswered(address, now)));
     }
 
-    private void pingAnswered(IpAddress address, long nowNanos) {
+    private void pingAnswered(IpAddress address, PathTime now) {
         if (pingsLeft > 0) {
             pingsLeft = 0;
-            dueNanos = nowNanos;
+            dueAt = now;
             pinged.clear();
         }
         if (!pinged.contains(address)) {
@@ -191,22 +183,22 @@ final class VxlanPath {
     private void sendProbes(Outbox outbox, int count) {
         outbox.probe(
                 endpoint,
-                nowNanos -> {
+                now -> {
                     if (count > 1) {
                         sendProbes(outbox, count - 1);
                     } else if (!open) {
-                        changed |= hasTimedOut(nowNanos);
-                        workedNanos = nowNanos;
+                        changed |= hasTimedOut(now);
+                        workedAt = now;
                         open = true;
                         requested = true;
                     }
                 });
     }
 
-    private void advance(TunnelCheck running, Outbox outbox, long nowNanos) {
+    private void advance(TunnelCheck running, Outbox outbox, PathTime now) {
         TunnelHealth failure = running.failure();
         if (failure != null) {
-            close(failure, nowNanos);
+            close(failure, now);
             return;
         }
         Round round = running.plan();
@@ -230,20 +222,20 @@ final class VxlanPath {
         }
     }
 
-    private LongConsumer onReply(TunnelCheck running, Round round, Reply reply) {
-        return nowNanos -> {
+    private Consumer<PathTime> onReply(TunnelCheck running, Round round, Reply reply) {
+        return now -> {
             if (running.equals(check) && running.answered(round, reply)) {
                 check = null;
-                workedNanos = nowNanos;
+                workedAt = now;
                 failed.passed(endpoint);
             }
         };
     }
 
     /// Only a fault that probes cannot detect needs a backoff.
-    private void close(TunnelHealth reason, long nowNanos) {
+    private void close(TunnelHealth reason, PathTime now) {
         if (reason == TunnelHealth.FILTERED || reason == TunnelHealth.SMALL_ONLY) {
-            failed.failed(endpoint, reason, trial, nowNanos);
+            failed.failed(endpoint, reason, trial, now);
         }
         changed |= !trial;
         open = false;

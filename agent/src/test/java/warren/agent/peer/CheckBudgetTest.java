@@ -3,6 +3,7 @@ package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ class CheckBudgetTest {
                             return packets;
                         }
                     });
-    private final TunnelChecker checker = new TunnelChecker(requests, () -> {}, 0);
+    private final TunnelChecker checker = new TunnelChecker(requests, () -> {}, ZERO);
     private long packets;
     private long nowNanos;
 
@@ -48,13 +49,13 @@ class CheckBudgetTest {
         PeerEndpoints member = Topologies.member(new NodeId(0, number), List.of(), List.of());
         Topology topology =
                 Topologies.of(new NodeId(1, 0), IpAddress.v4(255), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), nowNanos);
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), new PathTime(nowNanos));
         Endpoint at = Endpoint.of(IpAddress.v4(number), 51820);
         PublicKey key = new PublicKey(new byte[32]);
         var state = new PeerState(key, PresharedKey.none(), at, Instant.EPOCH, 1, 0, 0, List.of());
-        peer.observe(state, Instant.EPOCH, nowNanos);
+        peer.observe(state, Instant.EPOCH, new PathTime(nowNanos));
         if (lastResult.isFailure()) {
-            peer.health().failed(lastResult, nowNanos);
+            peer.health().failed(lastResult, new PathTime(nowNanos));
         }
         peer.health().request();
         peers.add(peer);
@@ -65,12 +66,12 @@ class CheckBudgetTest {
     private long pass(int seconds, Predicate<Peer> answers) {
         long before = packets;
         long endNanos = nowNanos + TimeUnit.SECONDS.toNanos(seconds);
-        for (; nowNanos < endNanos; nowNanos += TunnelCheck.ROUND_NANOS) {
-            checker.run(peers, nowNanos);
+        for (; nowNanos < endNanos; nowNanos += Timings.CHECK_ROUND) {
+            checker.run(peers, new PathTime(nowNanos));
             for (Peer peer : peers) {
                 Long number = unanswered.remove(peer.id());
                 if (number != null && answers.test(peer)) {
-                    boolean _ = requests.echoed(number, List.of(), nowNanos);
+                    boolean _ = requests.echoed(number, List.of(), new PathTime(nowNanos));
                 }
             }
         }
@@ -97,7 +98,9 @@ class CheckBudgetTest {
     @Test
     void waitingChecksDoNotDelayTheCheckOfAnotherPath() {
         congest(40);
-        assertTrue(peers.stream().filter(it -> it.health().isHeldBack(nowNanos)).count() > 32);
+        assertTrue(
+                peers.stream().filter(it -> it.health().isHeldBack(new PathTime(nowNanos))).count()
+                        > 32);
         Peer silent = add(TunnelHealth.PRESUMED);
 
         long _ = pass(12, peer -> peer != silent);

@@ -4,6 +4,7 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,7 @@ import warren.agent.peer.TunnelCheck.Reply;
 import warren.agent.peer.TunnelCheck.Round;
 
 class CheckPaceTest {
-    private final CheckPace pace = new CheckPace(0);
+    private final CheckPace pace = new CheckPace(ZERO);
     private final TunnelCheck check = new TunnelCheck(false, true, true);
     private long nowNanos;
     private Round round;
@@ -25,11 +26,12 @@ class CheckPaceTest {
     private long awaitRound() {
         long startNanos = nowNanos;
         do {
-            nowNanos += TunnelCheck.ROUND_NANOS;
-        } while (!pace.tick(check, nowNanos) || pace.affordableRound(check, nowNanos) == null);
-        round = pace.affordableRound(check, nowNanos);
+            nowNanos += Timings.CHECK_ROUND;
+        } while (!pace.tick(check, new PathTime(nowNanos))
+                || pace.affordableRound(check, new PathTime(nowNanos)) == null);
+        round = pace.affordableRound(check, new PathTime(nowNanos));
         check.roundSent();
-        pace.sent(round, nowNanos);
+        pace.sent(round, new PathTime(nowNanos));
         return TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
     }
 
@@ -59,7 +61,7 @@ class CheckPaceTest {
         awaitRound();
         reply(Reply.PROBE, roundTrip);
         assertEquals(length, awaitRound());
-        assertEquals(congested, pace.isCongested(nowNanos));
+        assertEquals(congested, pace.isCongested(new PathTime(nowNanos)));
     }
 
     @Test
@@ -68,7 +70,7 @@ class CheckPaceTest {
         reply(Reply.PROBE, 5000);
         reply(Reply.PROBE, 10);
         assertEquals(500, awaitRound());
-        assertFalse(pace.isCongested(nowNanos));
+        assertFalse(pace.isCongested(new PathTime(nowNanos)));
     }
 
     @Test
@@ -86,7 +88,7 @@ class CheckPaceTest {
             assertEquals(500, awaitRound());
             reply(Reply.SMALL, 10);
         }
-        assertFalse(pace.isCongested(nowNanos));
+        assertFalse(pace.isCongested(new PathTime(nowNanos)));
     }
 
     @Test
@@ -98,7 +100,7 @@ class CheckPaceTest {
             assertTrue(i > 40 || millis == 500, "round " + i + " took " + millis + " ms");
         }
         assertEquals(1000L * round.packets(), millis);
-        assertFalse(pace.isCongested(nowNanos + TimeUnit.SECONDS.toNanos(30)));
+        assertFalse(pace.isCongested(new PathTime(nowNanos + TimeUnit.SECONDS.toNanos(30))));
     }
 
     @Test
@@ -122,7 +124,7 @@ class CheckPaceTest {
         awaitRound();
         pace.replied(TimeUnit.SECONDS.toNanos(2));
         nowNanos += TimeUnit.SECONDS.toNanos(pauseSeconds);
-        pace.restart(nowNanos);
+        pace.restart(new PathTime(nowNanos));
         assertEquals(500, awaitRound());
         assertEquals(length, awaitRound());
     }

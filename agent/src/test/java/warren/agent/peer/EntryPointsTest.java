@@ -3,6 +3,7 @@ package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ import warren.net.IpAddress;
 class EntryPointsTest implements EntryPoints.Outbox {
     private static final NodeId ENTRY = new NodeId(0, 1);
 
-    private final EntryPoints entryPoints = new EntryPoints(this, 0);
+    private final EntryPoints entryPoints = new EntryPoints(this, ZERO);
     private final List<Peer> peers = new ArrayList<>();
     private final Set<NodeId> tested = new HashSet<>();
     private long nowNanos;
@@ -56,12 +57,13 @@ class EntryPointsTest implements EntryPoints.Outbox {
                             null,
                             List.of(),
                             i == 1);
-            peers.add(new Peer(topology, member, new RelayEndpoints(), 0));
+            peers.add(new Peer(topology, member, new RelayEndpoints(), ZERO));
         }
-        entryPoints.update(peers, List.of(), 0);
+        entryPoints.update(peers, List.of(), ZERO);
         pass(1);
-        peers.forEach(it -> it.update(topology, SimulatedGossip.suspected(it.endpoints()), 0, 0));
-        entryPoints.update(peers, List.of(), nowNanos);
+        peers.forEach(
+                it -> it.update(topology, SimulatedGossip.suspected(it.endpoints()), ZERO, ZERO));
+        entryPoints.update(peers, List.of(), new PathTime(nowNanos));
         pass(200);
     }
 
@@ -69,9 +71,9 @@ class EntryPointsTest implements EntryPoints.Outbox {
     private NodeId startWithDeadEntryPoints(int count, List<NodeId> ownRelays) {
         Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
         for (int i = 1; i <= count; i++) {
-            peers.add(new Peer(topology, entryPoint(i, false), new RelayEndpoints(), 0));
+            peers.add(new Peer(topology, entryPoint(i, false), new RelayEndpoints(), ZERO));
         }
-        entryPoints.update(peers, ownRelays, 0);
+        entryPoints.update(peers, ownRelays, ZERO);
         return peers.getLast().id();
     }
 
@@ -81,11 +83,11 @@ class EntryPointsTest implements EntryPoints.Outbox {
         rejoins = 0;
         for (int i = 0; i < seconds; i++) {
             running.clear();
-            entryPoints.run(peers, nowNanos);
+            entryPoints.run(peers, new PathTime(nowNanos));
             nowNanos += TimeUnit.SECONDS.toNanos(1);
             running.stream()
                     .filter(listening::contains)
-                    .forEach(it -> entryPoints.passed(it, nowNanos));
+                    .forEach(it -> entryPoints.passed(it, new PathTime(nowNanos)));
         }
     }
 
@@ -103,12 +105,12 @@ class EntryPointsTest implements EntryPoints.Outbox {
         Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
         int last = EntryPoints.MAX + 1;
         for (int i = 1; i <= last; i++) {
-            peers.add(new Peer(topology, entryPoint(i, i == last), new RelayEndpoints(), 0));
+            peers.add(new Peer(topology, entryPoint(i, i == last), new RelayEndpoints(), ZERO));
         }
-        entryPoints.update(peers, List.of(), 0);
+        entryPoints.update(peers, List.of(), ZERO);
 
-        peers.getLast().update(topology, entryPoint(last, false), 0, 0);
-        entryPoints.update(peers, List.of(), 0);
+        peers.getLast().update(topology, entryPoint(last, false), ZERO, ZERO);
+        entryPoints.update(peers, List.of(), ZERO);
         pass(60);
 
         assertTrue(tested.contains(new NodeId(0, last)), tested::toString);
@@ -127,7 +129,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
         pass(12);
         assertEquals(listening, entryPoints.needs().connected());
 
-        entryPoints.update(peers, List.of(ENTRY), nowNanos);
+        entryPoints.update(peers, List.of(ENTRY), new PathTime(nowNanos));
         pass(1);
         assertEquals(listening, entryPoints.needs().connected());
     }

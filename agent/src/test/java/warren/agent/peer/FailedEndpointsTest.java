@@ -19,8 +19,8 @@ class FailedEndpointsTest {
 
     private final FailedEndpoints failed = new FailedEndpoints();
 
-    private static long at(int seconds) {
-        return TimeUnit.SECONDS.toNanos(seconds);
+    private static PathTime at(int seconds) {
+        return new PathTime(TimeUnit.SECONDS.toNanos(seconds));
     }
 
     @Test

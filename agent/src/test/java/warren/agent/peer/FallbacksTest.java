@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +51,7 @@ class FallbacksTest {
         assertNull(fallbacks.afterSilence(RELAY, LONG_SILENCE));
         fallbacks.passed(DIRECT);
         assertEquals(DIRECT, fallbacks.afterSilence(RELAY, LONG_SILENCE));
-        failed.failed(DIRECT, TunnelHealth.FILTERED, false, 0);
+        failed.failed(DIRECT, TunnelHealth.FILTERED, false, ZERO);
         assertNull(fallbacks.afterSilence(RELAY, LONG_SILENCE));
         fallbacks.usedDirect(Endpoint.of(IpAddress.v4(4), 51820));
         assertNull(fallbacks.afterSilence(RELAY, LONG_SILENCE));

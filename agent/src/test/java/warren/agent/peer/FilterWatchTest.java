@@ -2,6 +2,7 @@
 package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static warren.agent.peer.Times.ZERO;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,16 +27,18 @@ class FilterWatchTest {
                         behindNat ? List.of(new NodeId(0, 2)) : List.of());
         Topology topology =
                 Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), 0);
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), ZERO);
         FailedEndpoints failed = peer.path().failed();
-        failed.failed(FAILED, TunnelHealth.FILTERED, true, 0);
+        failed.failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
 
         FilterWatch watch =
-                new FilterWatch(new PathRequests((_, _, _, _) -> -1, new NoEchoes()), 0);
+                new FilterWatch(new PathRequests((_, _, _, _) -> -1, new NoEchoes()), ZERO);
         for (int second = 0; second < 30; second++) {
-            watch.run(List.of(peer), TimeUnit.SECONDS.toNanos(second));
+            watch.run(List.of(peer), new PathTime(TimeUnit.SECONDS.toNanos(second)));
         }
 
-        assertEquals(shortened, failed.mayTry(FAILED, false, TimeUnit.SECONDS.toNanos(30)));
+        assertEquals(
+                shortened,
+                failed.mayTry(FAILED, false, new PathTime(TimeUnit.SECONDS.toNanos(30))));
     }
 }

@@ -2,6 +2,7 @@
 package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static warren.agent.peer.Times.ZERO;
 
 import org.junit.jupiter.api.Test;
 
@@ -11,21 +12,21 @@ class FinderScheduleTest {
 
     @Test
     void aSmallClusterReactsWithinTwoMilliseconds() {
-        FinderSchedule schedule = new FinderSchedule(0);
-        schedule.ran(5 * SECOND, 10, 0);
-        schedule.request(0);
-        assertEquals(2 * MILLISECOND, schedule.dueNanos());
+        FinderSchedule schedule = new FinderSchedule(ZERO);
+        schedule.ran(new PathTime(5 * SECOND), 10, ZERO);
+        schedule.request(ZERO);
+        assertEquals(2 * MILLISECOND, schedule.dueAt().nanos());
     }
 
     @Test
     void aThousandPeersWithTheirOwnEventsAndDeadlinesCauseTenRunsASecond() {
-        FinderSchedule schedule = new FinderSchedule(0);
+        FinderSchedule schedule = new FinderSchedule(ZERO);
         int runs = 0;
         for (long now = 0; now < SECOND; now += MILLISECOND) {
-            schedule.request(now);
-            if (schedule.dueNanos() <= now) {
+            schedule.request(new PathTime(now));
+            if (schedule.dueAt().nanos() <= now) {
                 runs++;
-                schedule.ran(now + MILLISECOND, 1000, now);
+                schedule.ran(new PathTime(now + MILLISECOND), 1000, new PathTime(now));
             }
         }
         assertEquals(10, runs);
@@ -33,9 +34,9 @@ class FinderScheduleTest {
 
     @Test
     void aSingleEventInALargeClusterIsNotDelayed() {
-        FinderSchedule schedule = new FinderSchedule(0);
-        schedule.ran(5 * SECOND, 1000, 0);
-        schedule.request(SECOND);
-        assertEquals(SECOND + 2 * MILLISECOND, schedule.dueNanos());
+        FinderSchedule schedule = new FinderSchedule(ZERO);
+        schedule.ran(new PathTime(5 * SECOND), 1000, ZERO);
+        schedule.request(new PathTime(SECOND));
+        assertEquals(SECOND + 2 * MILLISECOND, schedule.dueAt().nanos());
     }
 }

@@ -36,7 +36,7 @@ class PathClockTest {
     /// How many seconds of the host one second of the clock takes.
     private long slowdown() {
         clock.adjust(roundTrips.typicalNanos());
-        return (clock.toHostNanos(clock.nowNanos() + SECOND) - hostNanos) / SECOND;
+        return (clock.toHostNanos(new PathTime(clock.now().nanos() + SECOND)) - hostNanos) / SECOND;
     }
 
     @ParameterizedTest
@@ -86,16 +86,16 @@ class PathClockTest {
 
     @Test
     void silenceEndsTheSlowdownAndTheClockNeverJumps() {
-        long startNanos = clock.nowNanos();
+        long startNanos = clock.now().nanos();
         answerLate();
         assertEquals(4, slowdown());
-        assertEquals(hostNanos + SECOND, clock.wakeUpNanos(startNanos + 60 * SECOND));
+        assertEquals(hostNanos + SECOND, clock.wakeUpNanos(new PathTime(startNanos + 60 * SECOND)));
         hostNanos += 16 * SECOND;
-        assertEquals(4 * SECOND, clock.nowNanos() - startNanos);
+        assertEquals(4 * SECOND, clock.now().nanos() - startNanos);
 
         assertEquals(1, slowdown());
         hostNanos += SECOND;
-        assertEquals(5 * SECOND, clock.nowNanos() - startNanos);
+        assertEquals(5 * SECOND, clock.now().nanos() - startNanos);
         assertEquals(12 * SECOND, clock.lagNanos());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ class PathFinderTest {
                         }
                     },
                     (_, _) -> {},
-                    0);
+                    ZERO);
     private Endpoint seen = OUTSIDE;
     private long answers;
 
@@ -82,7 +83,8 @@ class PathFinderTest {
                         List.of(endpoint("10.2.0.2", 51820)),
                         peerNamesRelay ? List.of(OPEN) : List.of());
         finder.updateTopology(
-                Topologies.of(SELF, OWN.address(), List.of(), List.of(open, peer)), nowNanos);
+                Topologies.of(SELF, OWN.address(), List.of(), List.of(open, peer)),
+                new PathTime(nowNanos));
     }
 
     /// Advances some seconds. The public member replies to every probe.
@@ -90,24 +92,24 @@ class PathFinderTest {
         long end = nowNanos + TimeUnit.SECONDS.toNanos(seconds);
         observe();
         while (nowNanos < end) {
-            long _ = finder.run(nowNanos);
+            long _ = finder.run(new PathTime(nowNanos)).nanos();
             for (int i = 0; i < pinged.size(); i++) {
                 if (spoiled || pinged.get(i).equals(OPEN)) {
-                    finder.echoed(i, List.of(), nowNanos);
+                    finder.echoed(i, List.of(), new PathTime(nowNanos));
                 }
             }
             for (; answers < asked.size(); answers++) {
                 Endpoint to = Objects.requireNonNull(asked.get(answers));
                 if (spoiled) {
-                    finder.answered(finder.peer(PEER), reply(answers), OWN, nowNanos);
+                    finder.answered(finder.peer(PEER), reply(answers), OWN, new PathTime(nowNanos));
                 }
                 if (to.address().equals(TUNNEL.address())) {
-                    finder.answered(finder.peer(OPEN), reply(answers), to, nowNanos);
+                    finder.answered(finder.peer(OPEN), reply(answers), to, new PathTime(nowNanos));
                 }
             }
             nowNanos += TimeUnit.MILLISECONDS.toNanos(50);
         }
-        long _ = finder.run(nowNanos);
+        long _ = finder.run(new PathTime(nowNanos)).nanos();
     }
 
     private Probe reply(long counter) {
@@ -125,7 +127,8 @@ class PathFinderTest {
                         1,
                         0,
                         List.of());
-        finder.observe(Map.of(OPEN, open), Instant.EPOCH.plusNanos(nowNanos), nowNanos);
+        finder.observe(
+                Map.of(OPEN, open), Instant.EPOCH.plusNanos(nowNanos), new PathTime(nowNanos));
     }
 
     private Map<NodeId, Endpoint> choices() {
@@ -159,7 +162,8 @@ class PathFinderTest {
                         Topologies.member(PEER, List.of(), List.of(OPEN)),
                         SimulatedGossip.suspected(
                                 Topologies.member(dead, List.of(TUNNEL), List.of())));
-        finder.updateTopology(Topologies.of(SELF, OWN.address(), List.of(), members), nowNanos);
+        finder.updateTopology(
+                Topologies.of(SELF, OWN.address(), List.of(), members), new PathTime(nowNanos));
         pass(3);
 
         Map<NodeId, PeerState> states = new TreeMap<>();
@@ -168,7 +172,7 @@ class PathFinderTest {
                     id,
                     new PeerState(key(id), PresharedKey.none(), TUNNEL, null, 0, 0, 0, List.of()));
         }
-        finder.observe(states, Instant.EPOCH.plusNanos(nowNanos), nowNanos);
+        finder.observe(states, Instant.EPOCH.plusNanos(nowNanos), new PathTime(nowNanos));
 
         assertEquals(OPEN, Topologies.relay(finder.snapshot(), PEER));
     }
@@ -184,10 +188,10 @@ class PathFinderTest {
                         Topologies.member(OPEN, List.of(TUNNEL), List.of()),
                         Topologies.member(PEER, List.of(), List.of(OPEN)),
                         SimulatedGossip.suspected(dead));
-        finder.updateTopology(Topologies.of(SELF, OWN.address(), List.of(), members), 0);
+        finder.updateTopology(Topologies.of(SELF, OWN.address(), List.of(), members), ZERO);
 
         var state = new PeerState(key(PEER), PresharedKey.none(), RELAY, null, 1, 1, 0, List.of());
-        finder.observe(Map.of(PEER, state), Instant.EPOCH, 0);
+        finder.observe(Map.of(PEER, state), Instant.EPOCH, ZERO);
 
         assertEquals(OPEN, Topologies.relay(finder.snapshot(), PEER));
     }
@@ -221,15 +225,16 @@ class PathFinderTest {
                 finder.peers().stream()
                         .map(it -> SimulatedGossip.suspected(it.endpoints()))
                         .toList();
-        finder.updateTopology(Topologies.of(SELF, OWN.address(), List.of(), dead), nowNanos);
+        finder.updateTopology(
+                Topologies.of(SELF, OWN.address(), List.of(), dead), new PathTime(nowNanos));
         for (int i = 0; i < 100; i++) {
             nowNanos += TimeUnit.SECONDS.toNanos(25);
-            long _ = finder.run(nowNanos);
+            long _ = finder.run(new PathTime(nowNanos)).nanos();
         }
         asked.clear();
 
         know(true);
-        long _ = finder.run(nowNanos);
+        long _ = finder.run(new PathTime(nowNanos)).nanos();
 
         assertTrue(asked.containsValue(RELAY), asked::toString);
     }
@@ -239,7 +244,8 @@ class PathFinderTest {
         know(true);
         pass(3);
         finder.updateTopology(
-                Topologies.of(SELF, OUTSIDE.address(), List.of(), List.of()), nowNanos);
+                Topologies.of(SELF, OUTSIDE.address(), List.of(), List.of()),
+                new PathTime(nowNanos));
         pass(1);
         assertEquals(List.of(), finder.snapshot().relays());
     }
@@ -257,7 +263,7 @@ class PathFinderTest {
         know(false);
         Endpoint elsewhere = endpoint("10.1.0.66", 51820);
         for (int i = 0; i < 20; i++) {
-            finder.answered(finder.peer(PEER), reply(-1), elsewhere, nowNanos);
+            finder.answered(finder.peer(PEER), reply(-1), elsewhere, new PathTime(nowNanos));
             pass(1);
             assertNotEquals(elsewhere, choices().get(PEER));
         }
@@ -269,8 +275,9 @@ class PathFinderTest {
         pass(3);
         PeerEndpoints peer = finder.peer(PEER).endpoints();
         finder.updateTopology(
-                Topologies.of(SELF, OWN.address(), List.of(), List.of(peer)), nowNanos);
-        finder.observe(Map.of(), Instant.EPOCH, nowNanos);
+                Topologies.of(SELF, OWN.address(), List.of(), List.of(peer)),
+                new PathTime(nowNanos));
+        finder.observe(Map.of(), Instant.EPOCH, new PathTime(nowNanos));
         assertEquals(OPEN, Topologies.relay(finder.snapshot(), PEER));
     }
 }

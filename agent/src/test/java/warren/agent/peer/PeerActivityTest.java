@@ -4,6 +4,7 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +22,7 @@ class PeerActivityTest {
     private static final PublicKey KEY = new PublicKey(new byte[32]);
     private static final Instant START = Instant.parse("2026-12-17T12:00:00Z");
 
-    private final PeerActivity activity = new PeerActivity(0);
+    private final PeerActivity activity = new PeerActivity(ZERO);
 
     private void look(long second, long handshake, long rx, long tx) {
         look(second, handshake, rx, tx, null);
@@ -30,7 +31,11 @@ class PeerActivityTest {
     private void look(long second, long handshake, long rx, long tx, Endpoint at) {
         Instant last = handshake < 0 ? null : START.plusSeconds(handshake);
         PeerState peer = new PeerState(KEY, PresharedKey.none(), at, last, rx, tx, 25, List.of());
-        activity.observe(peer, at, START.plusSeconds(second), TimeUnit.SECONDS.toNanos(second));
+        activity.observe(
+                peer,
+                at,
+                START.plusSeconds(second),
+                new PathTime(TimeUnit.SECONDS.toNanos(second)));
     }
 
     private boolean isSilent(long second) {
@@ -60,8 +65,8 @@ class PeerActivityTest {
                                 0,
                                 0,
                                 List.of(IpPrefix.of(at.address()))))) {
-            activity.observe(first, null, START, 0);
-            activity.observe(changed, null, START, 0);
+            activity.observe(first, null, START, ZERO);
+            activity.observe(changed, null, START, ZERO);
             assertEquals(changed, activity.contact().state());
         }
     }

@@ -4,6 +4,7 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.time.Instant;
 import java.util.List;
@@ -22,14 +23,14 @@ class PeerHealthTest {
     private static final Endpoint AT = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);
 
     private PathKind kind = PathKind.FAR;
-    private final PeerPath path = new PeerPath(true, _ -> kind, 0);
-    private final PeerHealth health = new PeerHealth(path, 0);
+    private final PeerPath path = new PeerPath(true, _ -> kind, ZERO);
+    private final PeerHealth health = new PeerHealth(path, ZERO);
 
     @BeforeEach
     void startACheck() {
         received(0);
-        health.update(true, 0);
-        health.start(0);
+        health.update(true, ZERO);
+        health.start(ZERO);
     }
 
     private void received(long bytes) {
@@ -38,55 +39,55 @@ class PeerHealthTest {
                 new PeerState(key, PresharedKey.none(), AT, Instant.EPOCH, bytes, 0, 0, List.of()),
                 AT,
                 Instant.EPOCH,
-                0);
+                ZERO);
     }
 
     @ParameterizedTest
     @CsvSource({"900000, LOSSY", "1100000, PRESUMED"})
     void lossUnderHeavyTrafficIsPutDownToCongestion(long bytes, TunnelHealth expected) {
         received(bytes);
-        health.failed(TunnelHealth.LOSSY, 0);
+        health.failed(TunnelHealth.LOSSY, ZERO);
         assertEquals(expected, health.health());
     }
 
     @Test
     void aCheckThatPassesWhileTheAgentIsDownProvesTheTunnel() {
-        health.update(false, 0);
-        health.passed(0);
+        health.update(false, ZERO);
+        health.passed(ZERO);
         assertEquals(TunnelHealth.WITHOUT_AGENT, health.health());
-        health.update(true, 0);
+        health.update(true, ZERO);
         assertEquals(TunnelHealth.PRESUMED, health.health());
     }
 
     @ParameterizedTest
     @CsvSource({"RELAY, FILTERED", "FAR, SILENT"})
     void onlySilenceOnTheDirectPathOutdatesAFilter(PathKind next, TunnelHealth expected) {
-        health.failed(TunnelHealth.FILTERED, 0);
+        health.failed(TunnelHealth.FILTERED, ZERO);
         kind = next;
-        health.start(0);
-        health.failed(TunnelHealth.SILENT, 0);
+        health.start(ZERO);
+        health.failed(TunnelHealth.SILENT, ZERO);
         assertEquals(expected, health.health());
     }
 
     @Test
     void silenceFromBeforeAMemberReturnedIsNoFailure() {
-        health.update(false, 0);
-        health.failed(TunnelHealth.SILENT, 0);
+        health.update(false, ZERO);
+        health.failed(TunnelHealth.SILENT, ZERO);
         assertTrue(health.hasFailed());
-        health.update(true, 0);
+        health.update(true, ZERO);
         assertFalse(health.hasFailed());
     }
 
     @Test
     void aSilentPeerIsCheckedAtOnceOnlyIfItsPacketsAreNew() {
-        health.failed(TunnelHealth.SILENT, 0);
+        health.failed(TunnelHealth.SILENT, ZERO);
         received(100);
-        assertEquals(PeerHealth.Need.NOW, health.need(false, 0));
+        assertEquals(PeerHealth.Need.NOW, health.need(false, ZERO));
 
-        health.start(0);
+        health.start(ZERO);
         received(200);
-        health.failed(TunnelHealth.SILENT, 0);
+        health.failed(TunnelHealth.SILENT, ZERO);
         received(300);
-        assertEquals(PeerHealth.Need.REGULAR, health.need(false, 0));
+        assertEquals(PeerHealth.Need.REGULAR, health.need(false, ZERO));
     }
 }

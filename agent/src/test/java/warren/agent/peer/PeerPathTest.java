@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.time.Instant;
 import java.util.List;
@@ -42,7 +43,7 @@ class PeerPathTest {
     private List<Endpoint> relays = List.of(RELAY, OTHER);
 
     private static PeerPath path(boolean upgrades) {
-        return new PeerPath(upgrades, PeerPathTest::kind, 0);
+        return new PeerPath(upgrades, PeerPathTest::kind, ZERO);
     }
 
     private static PathKind kind(Endpoint at) {
@@ -86,7 +87,7 @@ class PeerPathTest {
                         tx,
                         0,
                         List.of());
-        path.observe(state, at, Instant.EPOCH.plusNanos(nowNanos), nowNanos);
+        path.observe(state, at, Instant.EPOCH.plusNanos(nowNanos), new PathTime(nowNanos));
     }
 
     private void second() {
@@ -94,10 +95,10 @@ class PeerPathTest {
         received += inUse != null && working.contains(inUse) ? 100 : 0;
         observe(inUse, received, sent);
         for (int tick = 0; tick < 10; tick++) {
-            path.update(reach(), relays, nowNanos);
-            for (Endpoint asked : path.next(nowNanos).direct()) {
+            path.update(reach(), relays, new PathTime(nowNanos));
+            for (Endpoint asked : path.next(new PathTime(nowNanos)).direct()) {
                 if (working.contains(asked)) {
-                    path.answered(asked, nowNanos);
+                    path.answered(asked, new PathTime(nowNanos));
                 }
             }
             Endpoint choice = path.pending();
@@ -124,26 +125,26 @@ class PeerPathTest {
     void undoesThePeersReturnToAFailedEndpointLikeATrial() {
         working = Set.of(RELAY);
         pass(10);
-        path.leftFailing(FAR, TunnelHealth.SMALL_ONLY, nowNanos);
+        path.leftFailing(FAR, TunnelHealth.SMALL_ONLY, new PathTime(nowNanos));
 
         observe(FAR, ++received, sent);
         assertTrue(path.isOnTrial());
-        path.checkFailed(TunnelHealth.SMALL_ONLY, true, nowNanos);
+        path.checkFailed(TunnelHealth.SMALL_ONLY, true, new PathTime(nowNanos));
 
         assertEquals(RELAY, path.pending());
-        assertEquals(TunnelHealth.SMALL_ONLY, path.failed().confirmed(nowNanos));
+        assertEquals(TunnelHealth.SMALL_ONLY, path.failed().confirmed(new PathTime(nowNanos)));
     }
 
     @Test
     void aWebSocketClientsAlertEndsOnlyTheRetryOfAFailedEndpoint() {
         working = Set.of(FAR);
         pass(10);
-        assertFalse(path.alertedFrom(CLIENT, nowNanos));
+        assertFalse(path.alertedFrom(CLIENT, new PathTime(nowNanos)));
         assertEquals(FAR, path.current());
 
-        path.leftFailing(NEAR, TunnelHealth.FILTERED, nowNanos);
-        path.fallBackTo(NEAR, nowNanos);
-        assertTrue(path.alertedFrom(CLIENT, nowNanos));
+        path.leftFailing(NEAR, TunnelHealth.FILTERED, new PathTime(nowNanos));
+        path.fallBackTo(NEAR, new PathTime(nowNanos));
+        assertTrue(path.alertedFrom(CLIENT, new PathTime(nowNanos)));
         assertEquals(CLIENT, path.pending());
         assertTrue(path.needsNewSession());
     }
@@ -151,9 +152,9 @@ class PeerPathTest {
     private void passATrial() {
         working = Set.of(RELAY);
         pass(10);
-        path.leftFailing(FAR, TunnelHealth.SMALL_ONLY, nowNanos);
+        path.leftFailing(FAR, TunnelHealth.SMALL_ONLY, new PathTime(nowNanos));
         observe(FAR, ++received, sent);
-        path.checkPassed(nowNanos);
+        path.checkPassed(new PathTime(nowNanos));
         assertTrue(path.isOnTrial());
     }
 
@@ -163,7 +164,7 @@ class PeerPathTest {
         observe(FAR, ++received, sent);
         assertTrue(path.isOnTrial());
         assertFalse(path.awaitsObservation());
-        path.checkPassed(nowNanos);
+        path.checkPassed(new PathTime(nowNanos));
         observe(FAR, ++received, sent);
         assertFalse(path.isUnproven());
     }
@@ -178,9 +179,9 @@ class PeerPathTest {
     @Test
     void aSwitchRepeatsAHandshakeOnlyIfItIsOverdue() {
         observe(FAR, 0, 148);
-        path.fallBackTo(RELAY, TimeUnit.SECONDS.toNanos(1));
+        path.fallBackTo(RELAY, new PathTime(TimeUnit.SECONDS.toNanos(1)));
         assertTrue(path.needsNewSession());
-        path.fallBackTo(OTHER, TimeUnit.MILLISECONDS.toNanos(1100));
+        path.fallBackTo(OTHER, new PathTime(TimeUnit.MILLISECONDS.toNanos(1100)));
         assertFalse(path.needsNewSession());
     }
 
@@ -199,12 +200,12 @@ class PeerPathTest {
     void aTrialConfirmsNoFilterWhileThePeerFailsOnEveryPath() {
         working = Set.of(RELAY);
         pass(10);
-        path.leftFailing(FAR, TunnelHealth.FILTERED, nowNanos);
+        path.leftFailing(FAR, TunnelHealth.FILTERED, new PathTime(nowNanos));
 
         observe(FAR, ++received, sent);
-        path.checkFailed(TunnelHealth.FILTERED, false, nowNanos);
+        path.checkFailed(TunnelHealth.FILTERED, false, new PathTime(nowNanos));
 
-        assertNull(path.failed().confirmed(nowNanos));
+        assertNull(path.failed().confirmed(new PathTime(nowNanos)));
     }
 
     @Test
@@ -311,9 +312,9 @@ class PeerPathTest {
         working = Set.of(RELAY);
         secondsUntil(RELAY);
         pass(30);
-        assertEquals(List.of(), path.next(nowNanos).direct());
-        assertTrue(path.called(nowNanos));
-        assertEquals(direct, path.next(nowNanos).direct());
+        assertEquals(List.of(), path.next(new PathTime(nowNanos)).direct());
+        assertTrue(path.called(new PathTime(nowNanos)));
+        assertEquals(direct, path.next(new PathTime(nowNanos)).direct());
     }
 
     @Test
@@ -324,22 +325,22 @@ class PeerPathTest {
         PeerPath.Round first = PeerPath.Round.NONE;
         while (first.direct().isEmpty()) {
             observe(RELAY, ++received, sent += 100);
-            first = path.next(nowNanos);
+            first = path.next(new PathTime(nowNanos));
             nowNanos += TimeUnit.MILLISECONDS.toNanos(100);
         }
         assertTrue(first.call() && first.hops() > 0, first.toString());
         nowNanos += TimeUnit.MILLISECONDS.toNanos(300);
-        assertTrue(path.next(nowNanos).hops() > 0);
-        path.callReplied(nowNanos);
+        assertTrue(path.next(new PathTime(nowNanos)).hops() > 0);
+        path.callReplied(new PathTime(nowNanos));
         nowNanos += TimeUnit.MILLISECONDS.toNanos(300);
-        assertEquals(0, path.next(nowNanos).hops());
+        assertEquals(0, path.next(new PathTime(nowNanos)).hops());
     }
 
     @Test
     void probesAPeerBehindNatOnlyOnLinkAtFirst() {
         hidden = true;
-        path.update(reach(), relays, nowNanos);
-        assertEquals(List.of(NEAR), path.next(nowNanos).direct());
+        path.update(reach(), relays, new PathTime(nowNanos));
+        assertEquals(List.of(NEAR), path.next(new PathTime(nowNanos)).direct());
     }
 
     @Test
@@ -347,7 +348,7 @@ class PeerPathTest {
         Endpoint mapped = endpoint("192.0.2.1", 40_112);
         working = Set.of(RELAY, mapped);
         secondsUntil(RELAY);
-        assertTrue(path.probedFrom(mapped, nowNanos));
+        assertTrue(path.probedFrom(mapped, new PathTime(nowNanos)));
         assertTrue(secondsUntil(mapped) <= 1);
     }
 
@@ -356,8 +357,8 @@ class PeerPathTest {
         int questions = 0;
         for (int tick = 0; tick < 1000; tick++) {
             direct = List.of(endpoint("203.0.113.1", 1 + tick));
-            path.update(reach(), List.of(), nowNanos);
-            questions += path.next(nowNanos).direct().size();
+            path.update(reach(), List.of(), new PathTime(nowNanos));
+            questions += path.next(new PathTime(nowNanos)).direct().size();
             nowNanos += TimeUnit.MILLISECONDS.toNanos(10);
         }
         assertTrue(questions <= 41, questions + " in 10 s");
@@ -370,9 +371,9 @@ class PeerPathTest {
         secondsUntil(RELAY);
         int rounds = 0;
         for (int tick = 0; tick < 1000; tick++) {
-            path.called(nowNanos);
-            path.probedFrom(endpoint("203.0.113.1", 1 + tick), nowNanos);
-            rounds += path.next(nowNanos).direct().isEmpty() ? 0 : 1;
+            path.called(new PathTime(nowNanos));
+            path.probedFrom(endpoint("203.0.113.1", 1 + tick), new PathTime(nowNanos));
+            rounds += path.next(new PathTime(nowNanos)).direct().isEmpty() ? 0 : 1;
             nowNanos += TimeUnit.MILLISECONDS.toNanos(10);
         }
         assertTrue(rounds <= 41, rounds + " in 10 s");
@@ -385,8 +386,8 @@ class PeerPathTest {
         int full = 0;
         for (int tick = 0; tick < 600; tick++) {
             observe(inUse, 0, sent += 10);
-            path.update(reach(), relays, nowNanos);
-            PeerPath.Round round = path.next(nowNanos);
+            path.update(reach(), relays, new PathTime(nowNanos));
+            PeerPath.Round round = path.next(new PathTime(nowNanos));
             full += round.hops() == 0 && round.direct().contains(FAR) ? 1 : 0;
             Endpoint choice = path.pending();
             inUse = choice == null ? inUse : choice;
@@ -398,13 +399,13 @@ class PeerPathTest {
     @Test
     void aChoiceWaitsUntilItIsWrittenAndThenYieldsToRoaming() {
         observe(null, 0, 0);
-        path.tryCandidates(List.of(FAR), Instant.EPOCH, nowNanos);
+        path.tryCandidates(List.of(FAR), Instant.EPOCH, new PathTime(nowNanos));
         for (int i = 0; i < 5; i++) {
             nowNanos += TimeUnit.SECONDS.toNanos(1);
             observe(NEAR, 0, 0);
         }
         assertEquals(FAR, path.pending());
-        path.written(FAR, nowNanos);
+        path.written(FAR, new PathTime(nowNanos));
         nowNanos += TimeUnit.SECONDS.toNanos(2);
         observe(NEAR, 0, 0);
         assertNull(path.pending());
@@ -413,10 +414,10 @@ class PeerPathTest {
     /// A handshake may have gone to the previous endpoint since the last observation.
     @Test
     void theFirstConnectionToAnEntryPointStartsAHandshakeAtOnce() {
-        path = new PeerPath(true, at -> at.equals(FAR) ? PathKind.FAR : PathKind.WEBSOCKET, 0);
+        path = new PeerPath(true, at -> at.equals(FAR) ? PathKind.FAR : PathKind.WEBSOCKET, ZERO);
         observe(FAR, 0, 0);
 
-        path.fallBackTo(endpoint("127.64.0.1", 293), 0);
+        path.fallBackTo(endpoint("127.64.0.1", 293), ZERO);
 
         assertTrue(path.needsNewSession());
     }

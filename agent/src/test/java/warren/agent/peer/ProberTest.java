@@ -4,6 +4,7 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,18 +34,18 @@ class ProberTest {
         PeerEndpoints member = Topologies.member(new NodeId(0, 2), List.of(AT), List.of());
         Topology topology =
                 Topologies.of(new NodeId(0, 1), IpAddress.v4(1), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), 0);
-        ProbeSession session = new ProbeSession(PUBLIC, ProbeKey.derive(KEY, PUBLIC, PUBLIC), 0);
-        session.observe(AT, 1_000_000, false, topology.underlay(), 0);
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), ZERO);
+        ProbeSession session = new ProbeSession(PUBLIC, ProbeKey.derive(KEY, PUBLIC, PUBLIC), ZERO);
+        session.observe(AT, 1_000_000, false, topology.underlay(), ZERO);
         peer.setSession(session);
-        peer.health().start(0);
+        peer.health().start(ZERO);
         peer.health().pace().replied(TimeUnit.MILLISECONDS.toNanos(roundTripMillis));
-        boolean _ = peer.health().pace().tick(peer.health().check(), 0);
+        boolean _ = peer.health().pace().tick(peer.health().check(), ZERO);
 
         List<Long> sent = new ArrayList<>();
-        Prober prober = new Prober(Instant.EPOCH, 0, sent::add);
+        Prober prober = new Prober(Instant.EPOCH, ZERO, sent::add);
         prober.start(new Discarding());
-        long _ = prober.measure(List.of(peer), () -> {}, 0);
+        long _ = prober.measure(List.of(peer), () -> {}, ZERO).nanos();
 
         assertEquals(probes, !sent.isEmpty());
     }
@@ -67,13 +68,13 @@ class ProberTest {
 
     @Test
     void theReplyToATestCountsAfterTheNextTestHasStarted() {
-        var session = new ProbeSession(PUBLIC, null, 0);
+        var session = new ProbeSession(PUBLIC, null, ZERO);
         var first = session.expectReply(1);
         var second = session.expectReply(3);
 
-        session.answered(new Probe(Probe.LENGTH, 2, null), 0);
+        session.answered(new Probe(Probe.LENGTH, 2, null), ZERO);
         assertFalse(first.get(), "that probe may have taken another path");
-        session.answered(new Probe(Probe.LENGTH, 1, null), 0);
+        session.answered(new Probe(Probe.LENGTH, 1, null), ZERO);
         assertTrue(first.get() && second.get());
         assertFalse(session.expectReply(4).get());
     }

@@ -3,6 +3,7 @@ package warren.agent.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,8 @@ class RelaySelectorTest {
                         own,
                         Endpoint.of(IpAddress.v4(2), 51822));
         Relays relays = new Relays();
-        relays.want(Set.of(entry, own), at, Set.of(), 0);
-        at.keySet().forEach(id -> relays.answered(id, 0));
+        relays.want(Set.of(entry, own), at, Set.of(), ZERO);
+        at.keySet().forEach(id -> relays.answered(id, ZERO));
 
         List<PeerEndpoints> members =
                 List.of(
@@ -50,7 +51,7 @@ class RelaySelectorTest {
         NavigableMap<NodeId, Peer> peers = peers(members, endpoints);
         RelaySelector selector = new RelaySelector(relays, endpoints, peers);
         selector.adopt(List.of(own));
-        selector.select(SELF, 0);
+        selector.select(SELF, ZERO);
 
         assertEquals(List.of(at.get(entry), at.get(own)), selector.relaysTo(SELF, peers.get(PEER)));
     }
@@ -65,8 +66,8 @@ class RelaySelectorTest {
         Endpoint webSocket = endpoints.add(entry, Loopback.Role.TUNNEL.endpoint(entry.low()), true);
         Endpoint registered = registeredByUdp ? udp : webSocket;
         Relays relays = new Relays();
-        relays.want(Set.of(entry), Map.of(entry, registered), Set.of(), 0);
-        relays.answered(entry, 0);
+        relays.want(Set.of(entry), Map.of(entry, registered), Set.of(), ZERO);
+        relays.answered(entry, ZERO);
         NavigableMap<NodeId, Peer> peers =
                 peers(
                         List.of(
@@ -74,10 +75,10 @@ class RelaySelectorTest {
                                 Topologies.member(PEER, List.of(), List.of(entry))),
                         endpoints);
         Peer peer = peers.get(PEER);
-        peer.path().fallBackTo(usesUdp ? udp : webSocket, 0);
-        assertTrue(peer.renew(0));
+        peer.path().fallBackTo(usesUdp ? udp : webSocket, ZERO);
+        assertTrue(peer.renew(ZERO));
         RelaySelector selector = new RelaySelector(relays, endpoints, peers);
-        selector.select(SELF, 0);
+        selector.select(SELF, ZERO);
 
         assertEquals(usesUdp == registeredByUdp ? null : registered, selector.movedRelay(peer));
     }
@@ -94,16 +95,17 @@ class RelaySelectorTest {
         NavigableMap<NodeId, Peer> peers = peers(members, endpoints);
         for (Peer peer : peers.values()) {
             int number = (int) peer.id().low();
-            peer.path().fallBackTo(Endpoint.of(IpAddress.v4(number), 51820), 0);
+            peer.path().fallBackTo(Endpoint.of(IpAddress.v4(number), 51820), ZERO);
             if (number <= silent) {
-                peer.health().failed(TunnelHealth.SILENT, 0);
+                peer.health().failed(TunnelHealth.SILENT, ZERO);
             }
-            assertTrue(peer.renew(0));
+            assertTrue(peer.renew(ZERO));
         }
         Relays relays = new Relays();
-        new RelaySelector(relays, endpoints, peers).select(SELF, 0);
+        new RelaySelector(relays, endpoints, peers).select(SELF, ZERO);
 
-        List<Long> asked = relays.dueProbes(0).keySet().stream().map(NodeId::low).sorted().toList();
+        List<Long> asked =
+                relays.dueProbes(ZERO).keySet().stream().map(NodeId::low).sorted().toList();
         assertEquals(expected, asked.toString());
     }
 
@@ -114,17 +116,19 @@ class RelaySelectorTest {
         NavigableMap<NodeId, Peer> peers =
                 peers(List.of(Topologies.member(PEER, List.of(), List.of())), endpoints);
         Relays relays = new Relays();
-        relays.want(Set.of(PEER), Map.of(PEER, Endpoint.of(IpAddress.v4(1), 51822)), Set.of(), 0);
+        relays.want(
+                Set.of(PEER), Map.of(PEER, Endpoint.of(IpAddress.v4(1), 51822)), Set.of(), ZERO);
         if (replies) {
-            relays.answered(PEER, 0);
+            relays.answered(PEER, ZERO);
         }
         RelaySelector selector = new RelaySelector(relays, endpoints, peers);
         selector.adopt(List.of(PEER));
 
-        selector.select(SELF, 0);
-        selector.select(SELF, TimeUnit.MINUTES.toNanos(9)); // must not restart the timer
+        selector.select(SELF, ZERO);
+        selector.select(
+                SELF, new PathTime(TimeUnit.MINUTES.toNanos(9))); // must not restart the timer
         assertEquals(List.of(PEER), selector.announced());
-        selector.select(SELF, TimeUnit.MINUTES.toNanos(10));
+        selector.select(SELF, new PathTime(TimeUnit.MINUTES.toNanos(10)));
         assertEquals(replies ? List.of() : List.of(PEER), selector.announced());
         selector.adopt(List.of(PEER));
         assertEquals(replies ? List.of() : List.of(PEER), selector.announced());
@@ -134,7 +138,7 @@ class RelaySelectorTest {
             List<PeerEndpoints> members, RelayEndpoints endpoints) {
         Topology topology = Topologies.of(SELF, IpAddress.v4(9), List.of(), members);
         NavigableMap<NodeId, Peer> peers = new TreeMap<>();
-        members.forEach(it -> peers.put(it.id(), new Peer(topology, it, endpoints, 0)));
+        members.forEach(it -> peers.put(it.id(), new Peer(topology, it, endpoints, ZERO)));
         return peers;
     }
 }

@@ -4,6 +4,7 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,10 +35,10 @@ class RelaysTest {
         int asked = 0;
         for (long millis = 0; millis < 60_000; millis += 100) {
             long nowNanos = TimeUnit.MILLISECONDS.toNanos(start * 60_000 + millis);
-            for (NodeId each : relays.dueProbes(nowNanos).keySet()) {
+            for (NodeId each : relays.dueProbes(new PathTime(nowNanos)).keySet()) {
                 asked++;
                 if (answering.contains(each)) {
-                    relays.answered(each, nowNanos);
+                    relays.answered(each, new PathTime(nowNanos));
                 }
             }
         }
@@ -46,7 +47,7 @@ class RelaysTest {
 
     @Test
     void refreshesNatMappingsAndDropsSilentRelays() {
-        relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
+        relays.want(BOTH.keySet(), BOTH, Set.of(), ZERO);
         assertFalse(relays.isUsable(R));
         assertEquals(6, minute(0, BOTH.keySet()));
         assertTrue(relays.isUsable(R));
@@ -57,19 +58,19 @@ class RelaysTest {
 
     @Test
     void aSlowClockDoesNotDelayARefresh() {
-        relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
-        relays.dueProbes(0).keySet().forEach(relay -> relays.answered(relay, 0));
+        relays.want(BOTH.keySet(), BOTH, Set.of(), ZERO);
+        relays.dueProbes(ZERO).keySet().forEach(relay -> relays.answered(relay, ZERO));
         long second = TimeUnit.SECONDS.toNanos(1);
 
         relays.clockLags(18 * second);
-        assertEquals(Map.of(), relays.dueProbes(6 * second));
+        assertEquals(Map.of(), relays.dueProbes(new PathTime(6 * second)));
         relays.clockLags(21 * second);
-        assertEquals(BOTH, relays.dueProbes(7 * second));
+        assertEquals(BOTH, relays.dueProbes(new PathTime(7 * second)));
     }
 
     @Test
     void bothEndsComputeTheSameOrder() {
-        relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
+        relays.want(BOTH.keySet(), BOTH, Set.of(), ZERO);
         minute(0, BOTH.keySet());
         List<Endpoint> order = relays.of(A, B, List.of(R, S));
         assertEquals(2, order.size());
@@ -79,7 +80,7 @@ class RelaysTest {
 
     @Test
     void aNodeKeepsItsRelaysWhileTheyAnswer() {
-        relays.want(BOTH.keySet(), BOTH, Set.of(), 0);
+        relays.want(BOTH.keySet(), BOTH, Set.of(), ZERO);
         minute(0, BOTH.keySet());
         assertEquals(List.of(R, S), relays.choose(List.of(R), List.of(S, R)));
         minute(1, Set.of(S));

@@ -122,6 +122,10 @@ final class SimulatedInternet {
         return node;
     }
 
+    PathTime now() {
+        return new PathTime(nowNanos);
+    }
+
     long nowNanos() {
         return nowNanos;
     }

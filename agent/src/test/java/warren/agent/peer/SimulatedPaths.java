@@ -107,7 +107,7 @@ final class SimulatedPaths {
                     }
                 },
                 (entry, _) -> test(entry),
-                internet.nowNanos());
+                internet.now());
     }
 
     SimulatedNat nat() {
@@ -149,7 +149,7 @@ final class SimulatedPaths {
                 internet.nowNanos() + SECOND,
                 () -> {
                     if (internet.node(entry.low()).listening) {
-                        finder.entryPointPassed(entry, internet.nowNanos());
+                        finder.entryPointPassed(entry, internet.now());
                         run();
                     }
                 });
@@ -265,9 +265,10 @@ final class SimulatedPaths {
 
     private boolean isObservationDue(long nowNanos) {
         return nowNanos - observedNanos >= idleObservationNanos
-                || finder.isAlerted(nowNanos)
+                || finder.isAlerted(internet.now())
                 || finder.peers().stream()
-                        .anyMatch(it -> it.session() == null || it.session().isBusy(nowNanos));
+                        .anyMatch(
+                                it -> it.session() == null || it.session().isBusy(internet.now()));
     }
 
     /// Returns whether a record or a member's state has changed.
@@ -278,7 +279,7 @@ final class SimulatedPaths {
         }
         known = members;
         finder.updateTopology(
-                Topologies.of(id, own.address(), snapshot.relays(), members), internet.nowNanos());
+                Topologies.of(id, own.address(), snapshot.relays(), members), internet.now());
         return true;
     }
 
@@ -289,10 +290,10 @@ final class SimulatedPaths {
         links.forEach((peer, link) -> states.put(peer, link.state()));
         for (Peer peer : finder.peers()) {
             if (peer.session() == null) { // which measures the traffic
-                peer.setSession(new ProbeSession(SimulatedLink.UNUSED_KEY, null, nowNanos));
+                peer.setSession(new ProbeSession(SimulatedLink.UNUSED_KEY, null, internet.now()));
             }
         }
-        finder.observe(states, Instant.EPOCH.plusNanos(nowNanos), nowNanos);
+        finder.observe(states, Instant.EPOCH.plusNanos(nowNanos), internet.now());
     }
 
     private void talk() {
@@ -301,7 +302,7 @@ final class SimulatedPaths {
 
     private void run() {
         long nowNanos = internet.nowNanos();
-        long nextNanos = finder.run(nowNanos);
+        long nextNanos = finder.run(internet.now()).nanos();
         if (!finder.snapshot().equals(snapshot)
                 || snapshot.paths().values().stream().anyMatch(it -> it.switchTo() != null)) {
             observe(); // a pass reads the device before and after it writes
@@ -397,7 +398,7 @@ final class SimulatedPaths {
     }
 
     private void echoed(long number) {
-        runIf(!dropsEchoes && finder.echoed(number, List.of(), internet.nowNanos()));
+        runIf(!dropsEchoes && finder.echoed(number, List.of(), internet.now()));
     }
 
     private long ask(Peer peer, Endpoint to, int hops, int length) {
@@ -455,8 +456,7 @@ final class SimulatedPaths {
             Endpoint _ = router.out(from); // the answer opens the NAT
         }
         Peer peer = finder.peer(by.id);
-        int size =
-                peer == null ? length : PathFinder.replyLength(peer, length, internet.nowNanos());
+        int size = peer == null ? length : PathFinder.replyLength(peer, length, internet.now());
         Probe reply = new Probe(size, number, from);
         if (Loopback.role(from) != null) {
             carry(isRelay(at), from, (node, _) -> node.answered(this, reply, at));
@@ -471,12 +471,12 @@ final class SimulatedPaths {
         runIf(
                 peer != null
                         && !finder.ignores(peer, from)
-                        && finder.answered(peer, reply, from, internet.nowNanos()));
+                        && finder.answered(peer, reply, from, internet.now()));
     }
 
     private void probed(NodeId by, Endpoint from, int length) {
         Peer peer = finder.peer(by);
-        runIf(peer != null && finder.probedBy(peer, from, length, internet.nowNanos()));
+        runIf(peer != null && finder.probedBy(peer, from, length, internet.now()));
     }
 
     /// Once for what arrives at about the same time, as the agent does.

@@ -32,7 +32,7 @@ class TunnelCheckTest {
             assertFalse(reply != Reply.NONE && check.answered(round, reply));
         }
         assertEquals(expected, check.failure());
-        assertTrue(rounds * TunnelCheck.ROUND_NANOS > TimeUnit.SECONDS.toNanos(5));
+        assertTrue(rounds * Timings.CHECK_ROUND > TimeUnit.SECONDS.toNanos(5));
     }
 
     @Test

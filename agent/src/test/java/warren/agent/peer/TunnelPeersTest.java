@@ -4,6 +4,7 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -44,7 +45,7 @@ class TunnelPeersTest {
 
     private boolean holdsEndpoints = true;
     private final PathFinder finder =
-            new PathFinder((_, _, _, _) -> -1, new NoEchoes(), (_, _) -> {}, 0);
+            new PathFinder((_, _, _, _) -> -1, new NoEchoes(), (_, _) -> {}, ZERO);
 
     private record Wanted(
             PublicKey key,
@@ -281,7 +282,7 @@ class TunnelPeersTest {
     @Test
     void anEndpointThatAnswersProbesSurvivesANewAnnouncement() throws IOException {
         settle(START, wanted(alpha, List.of(SECOND), "10.100.4.0/26"));
-        finder.peer(id(alpha)).path().answered(SECOND, 0);
+        finder.peer(id(alpha)).path().answered(SECOND, ZERO);
         Wanted more = wanted(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         assertEquals(List.of(), settle(START.plusSeconds(1), more));
     }
@@ -346,7 +347,7 @@ class TunnelPeersTest {
     private Map<NodeId, PeerState> observe(Instant now) throws IOException {
         Map<NodeId, PeerState> byNode = new HashMap<>();
         device.state().peers().forEach(peer -> byNode.put(id(peer.publicKey()), peer));
-        finder.observe(byNode, now, Duration.between(START, now).toNanos());
+        finder.observe(byNode, now, new PathTime(Duration.between(START, now).toNanos()));
         return byNode;
     }
 
@@ -357,7 +358,7 @@ class TunnelPeersTest {
                         .toList();
         finder.updateTopology(
                 Topologies.of(new NodeId(1, 1), IpAddress.parse("192.0.2.100"), List.of(), members),
-                Duration.between(START, now).toNanos());
+                new PathTime(Duration.between(START, now).toNanos()));
         Map<NodeId, PeerState> byNode = observe(now);
         List<DesiredPeer> desired = new ArrayList<>();
         for (Wanted each : peers) {

@@ -4,6 +4,7 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.peer.Times.ZERO;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
 
     private final Random random = new Random(Long.getLong("warren.seed", 1));
     private final PathRequests requests = new PathRequests(this, this);
-    private final VxlanChecker checker = new VxlanChecker(requests, 0);
+    private final VxlanChecker checker = new VxlanChecker(requests, ZERO);
     private final List<Peer> peers = new ArrayList<>();
     private final Queue<Runnable> replies = new ArrayDeque<>();
     private Fault fault = Fault.NONE;
@@ -70,8 +71,8 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                             address,
                             List.of(),
                             false);
-            Peer peer = new Peer(topology, endpoints, new RelayEndpoints(), 0);
-            peer.update(topology, endpoints, 0, 0);
+            Peer peer = new Peer(topology, endpoints, new RelayEndpoints(), ZERO);
+            peer.update(topology, endpoints, ZERO, ZERO);
             peers.add(peer);
         }
         pass(30 + random.nextInt(10));
@@ -84,7 +85,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         sentBytes += length;
         if (fault != Fault.PORT_BLOCKED && !isLost()) {
             Probe reply = new Probe(Probe.LENGTH, number, Endpoint.of(OWN, 51820));
-            replies.add(() -> requests.probeAnswered(peer, reply, nowNanos));
+            replies.add(() -> requests.probeAnswered(peer, reply, new PathTime(nowNanos)));
         }
         return number;
     }
@@ -99,7 +100,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                                 List.of(
                                         IpAddress.v4((int) peer.low()),
                                         IpAddress.v6(1, peer.low())),
-                                nowNanos));
+                                new PathTime(nowNanos)));
         return number;
     }
 
@@ -116,7 +117,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                     case PINGS_DROPPED -> true;
                 };
         if (!dropped && !(to.isV4() ? dropsIpv4Pings : dropsIpv6Pings)) {
-            replies.add(() -> requests.echoed(number, List.of(), nowNanos));
+            replies.add(() -> requests.echoed(number, List.of(), new PathTime(nowNanos)));
         }
         return number;
     }
@@ -134,7 +135,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                 routed = peers.stream().filter(it -> it.vxlan().isOpen()).toList();
                 peers.forEach(it -> it.vxlan().setRouted(it.vxlan().isOpen()));
             }
-            checker.run(peers, nowNanos);
+            checker.run(peers, new PathTime(nowNanos));
             while (!replies.isEmpty()) {
                 replies.remove().run();
             }
@@ -146,7 +147,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
     }
 
     private boolean isBlocked() {
-        return peers.getFirst().vxlan().isBlocked(nowNanos);
+        return peers.getFirst().vxlan().isBlocked(new PathTime(nowNanos));
     }
 
     /// Passes time, and returns for how many of those seconds the first path was open.
@@ -207,7 +208,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         fault = Fault.NONE;
         assertEquals(0, secondsOpen(5));
 
-        peers.getFirst().vxlan().probed(nowNanos);
+        peers.getFirst().vxlan().probed(new PathTime(nowNanos));
         pass(2);
         assertEquals(60, secondsOpen(60));
     }
@@ -220,7 +221,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
         for (int trial = 0; trial < 5; trial++) {
             pass(40 + random.nextInt(10));
             peerUsesVxlan = true;
-            path.probed(nowNanos);
+            path.probed(new PathTime(nowNanos));
             pass(6);
             peerUsesVxlan = false;
             pass(5);

@@ -4,6 +4,7 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static warren.agent.peer.Times.ZERO;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ class VxlanPathTest {
                         }
                     },
                     (_, _) -> {},
-                    0);
+                    ZERO);
     private final Map<NodeId, PeerState> device = new HashMap<>();
     private LocalState local = LocalState.NONE.withVxlan(subnets("10.0.0.0/24"), Map.of());
     private long nowNanos;
@@ -186,13 +187,13 @@ class VxlanPathTest {
             finder.updateTopology(
                     Topology.of(
                             map(peer), underlay(), new EndpointNames(() -> {}), Map.of(), nowNanos),
-                    nowNanos);
-            finder.observe(device, NOW, nowNanos);
+                    new PathTime(nowNanos));
+            finder.observe(device, NOW, new PathTime(nowNanos));
             int first = probed.size();
             long firstEcho = echoes;
-            finder.run(nowNanos);
+            finder.run(new PathTime(nowNanos));
             for (long i = firstEcho; i < echoes; i++) {
-                finder.echoed(i, List.of(IpAddress.parse("fd00::2")), nowNanos);
+                finder.echoed(i, List.of(IpAddress.parse("fd00::2")), new PathTime(nowNanos));
             }
             for (int i = first; i < probed.size(); i++) {
                 if (open && probed.get(i).port() == VxlanDevice.PORT) {
@@ -200,7 +201,7 @@ class VxlanPathTest {
                             finder.peer(peer.id()),
                             new Probe(0, i, Endpoint.of(IpAddress.parse("10.0.0.1"), 1)),
                             probed.get(i),
-                            nowNanos);
+                            new PathTime(nowNanos));
                 }
             }
         }
