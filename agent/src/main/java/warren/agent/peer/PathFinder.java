@@ -113,7 +113,14 @@ final class PathFinder {
         for (PeerEndpoints member : next.members()) {
             Peer peer =
                     peers.computeIfAbsent(
-                            member.id(), _ -> new Peer(next, member, relayEndpoints, now));
+                            member.id(),
+                            _ ->
+                                    new Peer(
+                                            next,
+                                            member,
+                                            relayEndpoints,
+                                            PathLog.transitions(member.id()),
+                                            now));
             if (member.alive() && !peer.endpoints().alive()) {
                 relays.revived(member.id(), now);
             }
@@ -123,7 +130,7 @@ final class PathFinder {
         if (before != null
                 && !before.underlay().ownAddresses().equals(next.underlay().ownAddresses())) {
             relays.reregister(now); // this node has moved, and must register its new address
-            peers.values().forEach(peer -> peer.path().moved(now));
+            peers.values().forEach(peer -> peer.path().retrySoon(now));
         }
     }
 
@@ -284,7 +291,7 @@ final class PathFinder {
     }
 
     private void probe(Peer peer, PathTime now) {
-        PeerPath.Round round = peer.path().next(now);
+        EndpointSearch.Round round = peer.path().next(now);
         round.direct().forEach(at -> reach(peer, at, round.hops()));
         if (round.call()) {
             call(peer);
@@ -373,7 +380,7 @@ final class PathFinder {
             }
             Endpoint moved = selector.movedRelay(peer);
             if (moved != null && peer.endpoints().alive()) {
-                peer.path().fallBackTo(moved, now);
+                peer.path().fallBackTo(moved, "the registration with the relay has moved", now);
                 anyMoved = true;
             }
         }

@@ -5,6 +5,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
 import warren.agent.map.TunnelHealth;
+import warren.cluster.node.NodeId;
 
 /// Logs the changes of a peer's path that explain an interruption of traffic. Changes between
 /// direct endpoints that work are routine, and are left out.
@@ -12,6 +13,17 @@ final class PathLog {
     private static final Logger LOG = System.getLogger(PathLog.class.getName());
 
     private PathLog() {}
+
+    static Transitions transitions(NodeId peer) {
+        return (from, to, reason) ->
+                LOG.log(
+                        Level.DEBUG,
+                        "transition id={0} from={1} to={2} reason={3}",
+                        peer,
+                        from,
+                        to,
+                        reason);
+    }
 
     /// @param before the peer's previous summary
     static void changed(Peer peer, Peer.Summary before) {

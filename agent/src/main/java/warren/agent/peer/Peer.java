@@ -81,6 +81,7 @@ final class Peer {
     private final PeerPath path;
     private final PeerHealth health;
     private final RelayEndpoints relays;
+    private final Transitions transitions;
     private final PathTime createdAt;
 
     /// This node's source endpoint as the peer saw it, by the endpoint that was probed.
@@ -115,12 +116,23 @@ final class Peer {
     private @Nullable IpAddress lookedUp;
     private boolean lookedUpIsNear;
 
-    Peer(Topology topology, PeerEndpoints endpoints, RelayEndpoints relays, PathTime now) {
+    Peer(
+            Topology topology,
+            PeerEndpoints endpoints,
+            RelayEndpoints relays,
+            Transitions transitions,
+            PathTime now) {
+        this.transitions = transitions;
         this.topology = topology;
         this.endpoints = endpoints;
         this.relays = relays;
         this.createdAt = now;
-        this.path = new PeerPath(topology.self().compareTo(endpoints.id()) < 0, this::kind, now);
+        this.path =
+                new PeerPath(
+                        topology.self().compareTo(endpoints.id()) < 0,
+                        this::kind,
+                        transitions,
+                        now);
         this.health = new PeerHealth(path, now);
     }
 
@@ -130,6 +142,10 @@ final class Peer {
 
     PeerPath path() {
         return path;
+    }
+
+    Transitions transitions() {
+        return transitions;
     }
 
     PeerHealth health() {
@@ -189,14 +205,14 @@ final class Peer {
     /// @param vxlanAt when VXLAN probes may start
     void update(Topology next, PeerEndpoints nextEndpoints, PathTime vxlanAt, PathTime now) {
         if (!nextEndpoints.trusted().equals(endpoints.trusted())) {
-            path.moved(now);
+            path.retrySoon(now);
         }
         topology = next;
         lookedUp = null;
         endpoints = nextEndpoints;
         IpAddress address = endpoints.vxlan();
         if (vxlan == null || !vxlan.address().equals(address)) {
-            vxlan = address == null ? null : new VxlanPath(address, vxlanAt);
+            vxlan = address == null ? null : new VxlanPath(address, transitions, vxlanAt);
         }
     }
 
@@ -319,6 +335,13 @@ final class Peer {
         }
         summary = next;
         return true;
+    }
+
+    /// Whether the peer may be unreachable. If only the direction towards the peer is blocked, its
+    /// packets still arrive, and gossip may reach it through other members. Then only the check
+    /// shows the fault.
+    boolean isFailing() {
+        return !path.works() || !endpoints.alive() || health.health().isFailure();
     }
 
     /// If only the direction to the peer is blocked, its packets arrive, and only the check fails.

@@ -35,6 +35,7 @@ final class PeerActivity {
     private Contact contact = Contact.NONE;
     private @Nullable Session session;
     private @Nullable PublicKey handshakeKey;
+    private boolean everReceived;
     private long received;
     private long sent;
     private long sentWhenReceived;
@@ -91,6 +92,7 @@ final class PeerActivity {
         received = state.rxBytes();
         sent = state.txBytes();
         if (increased) {
+            everReceived = true;
             heard(now);
         }
         return increased;
@@ -217,6 +219,11 @@ final class PeerActivity {
     /// Whether the tunnel has certainly received more than handshakes in the last few seconds.
     boolean isReceiving(PathTime now) {
         return now.isBefore(receivingUntil);
+    }
+
+    /// Whether the tunnel has ever received anything from the peer, even before a restart.
+    boolean hasEverReceived() {
+        return everReceived;
     }
 
     long receivedBytes() {

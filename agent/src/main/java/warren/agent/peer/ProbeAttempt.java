@@ -102,8 +102,8 @@ final class ProbeAttempt {
     /// Returns the probes of the round that has begun.
     ///
     /// @param punchingHops the TTL to use until the peer answers the call; 0 for the default
-    PeerPath.Round probes(List<Endpoint> targets, int punchingHops) {
-        return new PeerPath.Round(
+    EndpointSearch.Round probes(List<Endpoint> targets, int punchingHops) {
+        return new EndpointSearch.Round(
                 targets, calling && !callAnswered ? punchingHops : 0, calling && round++ < CALLS);
     }
 

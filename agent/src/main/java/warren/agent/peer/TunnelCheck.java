@@ -196,6 +196,11 @@ final class TunnelCheck {
         return round - lastReplyRound >= ROUNDS ? TunnelHealth.SILENT : null;
     }
 
+    @Override
+    public String toString() {
+        return "round " + round;
+    }
+
     private boolean hasLasted(int rounds) {
         return best != Reply.NONE && lastReplyRound - bestSinceRound >= rounds;
     }

@@ -4,11 +4,12 @@ package warren.agent.peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.TunnelHealth;
 import warren.agent.peer.TunnelCheck.Reply;
 import warren.agent.peer.TunnelCheck.Round;
+import warren.agent.peer.VxlanState.Checking;
+import warren.agent.peer.VxlanState.Signal;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
@@ -44,10 +45,12 @@ final class VxlanPath {
     private final Endpoint endpoint;
     private final FailedEndpoints failed = new FailedEndpoints();
 
-    private boolean open;
+    private final Transitions transitions;
+
+    /// Only [#apply] changes the state.
+    private VxlanState state = new VxlanState.Closed();
+
     private boolean routed;
-    private @Nullable TunnelCheck check;
-    private boolean trial;
 
     /// The peer's overlay addresses that answer pings. Many firewalls treat IPv4 and IPv6
     /// differently, so checks alternate between them.
@@ -57,7 +60,6 @@ final class VxlanPath {
     private int pingsLeft = PINGS;
 
     private boolean requested;
-    private boolean peerRetries;
     private boolean changed;
     private PathTime dueAt;
     private PathTime testedAt;
@@ -65,11 +67,20 @@ final class VxlanPath {
     /// When the path last worked. Any time in which no probe may be sent counts too.
     private PathTime workedAt;
 
-    VxlanPath(IpAddress address, PathTime startedAt) {
+    VxlanPath(IpAddress address, Transitions transitions, PathTime startedAt) {
+        this.transitions = transitions;
         this.endpoint = Endpoint.of(address, VxlanDevice.PORT);
         this.dueAt = startedAt;
         this.testedAt = startedAt;
         this.workedAt = startedAt;
+    }
+
+    private void apply(VxlanState.Event event) {
+        VxlanState next = state.next(event);
+        if (!next.equals(state)) {
+            transitions.add(state, next, event);
+            state = next;
+        }
     }
 
     IpAddress address() {
@@ -77,11 +88,11 @@ final class VxlanPath {
     }
 
     boolean isOpen() {
-        return open;
+        return state.isOpen();
     }
 
     boolean isBlocked(PathTime now) {
-        return failed.confirmed(now) != null || (!open && hasTimedOut(now));
+        return failed.confirmed(now) != null || (!isOpen() && hasTimedOut(now));
     }
 
     private boolean hasTimedOut(PathTime now) {
@@ -95,16 +106,14 @@ final class VxlanPath {
 
     /// Asks for a check if the path is open, and otherwise for an attempt to open it.
     void request(PathTime now) {
-        requested = check == null;
+        requested = !(state instanceof Checking);
         testedAt = now;
     }
 
-    /// Notes the peer's probe to this node's VXLAN port, and joins the peer's retry. Both
-    /// directions must be open at once where a strict reverse path filter drops the pings
-    /// otherwise.
+    /// Notes the peer's probe to this node's VXLAN port, and joins the peer's retry.
     void probed(PathTime now) {
-        if (!open && failed.mayTry(endpoint, true, now)) {
-            peerRetries = true;
+        if (!isOpen() && failed.mayTry(endpoint, true, now)) {
+            apply(Signal.PEER_PROBED);
             requested = true;
         }
     }
@@ -126,16 +135,17 @@ final class VxlanPath {
     ///
     /// @param tunnelWorks whether WireGuard reaches the peer and its agent
     boolean run(Outbox outbox, boolean tunnelWorks, PathTime now) {
-        if (open && check == null && requested && routed) {
+        if (state instanceof VxlanState.Open && requested && routed) {
             requested = false;
-            trial = tunnelWorks && failed.contains(endpoint);
-            check = new TunnelCheck(trial, false, !pinged.isEmpty());
+            boolean trial = tunnelWorks && failed.contains(endpoint);
+            var check = new TunnelCheck(trial, false, !pinged.isEmpty());
+            apply(new VxlanState.CheckStarted(check, trial));
         }
-        if (check != null) {
-            advance(check, outbox, now);
+        if (state instanceof Checking checking) {
+            advance(checking, outbox, now);
             return true;
         }
-        return open ? requested && routed : tryToOpen(outbox, tunnelWorks, now);
+        return !isOpen() && tryToOpen(outbox, tunnelWorks, now);
     }
 
     private boolean tryToOpen(Outbox outbox, boolean tunnelWorks, PathTime now) {
@@ -150,7 +160,8 @@ final class VxlanPath {
             testPings(outbox);
         }
         boolean undecided = pinging || (pingsLeft > 0 && pinged.isEmpty());
-        if (undecided || !failed.mayTry(endpoint, peerRetries || !tunnelWorks, now)) {
+        boolean urgent = state instanceof VxlanState.Invited || !tunnelWorks;
+        if (undecided || !failed.mayTry(endpoint, urgent, now)) {
             workedAt = now;
             return pinging;
         }
@@ -186,19 +197,20 @@ final class VxlanPath {
                 now -> {
                     if (count > 1) {
                         sendProbes(outbox, count - 1);
-                    } else if (!open) {
+                    } else if (!isOpen()) {
                         changed |= hasTimedOut(now);
                         workedAt = now;
-                        open = true;
+                        apply(Signal.PORT_ANSWERED);
                         requested = true;
                     }
                 });
     }
 
-    private void advance(TunnelCheck running, Outbox outbox, PathTime now) {
+    private void advance(Checking checking, Outbox outbox, PathTime now) {
+        TunnelCheck running = checking.check();
         TunnelHealth failure = running.failure();
         if (failure != null) {
-            close(failure, now);
+            close(failure, checking.trial(), now);
             return;
         }
         Round round = running.plan();
@@ -224,8 +236,10 @@ final class VxlanPath {
 
     private Consumer<PathTime> onReply(TunnelCheck running, Round round, Reply reply) {
         return now -> {
-            if (running.equals(check) && running.answered(round, reply)) {
-                check = null;
+            if (state instanceof Checking checking
+                    && running.equals(checking.check())
+                    && running.answered(round, reply)) {
+                apply(Signal.CHECK_PASSED);
                 workedAt = now;
                 failed.passed(endpoint);
             }
@@ -233,14 +247,12 @@ final class VxlanPath {
     }
 
     /// Only a fault that probes cannot detect needs a backoff.
-    private void close(TunnelHealth reason, PathTime now) {
+    private void close(TunnelHealth reason, boolean trial, PathTime now) {
         if (reason == TunnelHealth.FILTERED || reason == TunnelHealth.SMALL_ONLY) {
             failed.failed(endpoint, reason, trial, now);
         }
         changed |= !trial;
-        open = false;
-        check = null;
+        apply(Signal.CHECK_FAILED);
         pingsLeft = PINGS; // the peer may have a new address or firewall
-        peerRetries = false;
     }
 }

@@ -49,7 +49,7 @@ class CheckBudgetTest {
         PeerEndpoints member = Topologies.member(new NodeId(0, number), List.of(), List.of());
         Topology topology =
                 Topologies.of(new NodeId(1, 0), IpAddress.v4(255), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), new PathTime(nowNanos));
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, new PathTime(nowNanos));
         Endpoint at = Endpoint.of(IpAddress.v4(number), 51820);
         PublicKey key = new PublicKey(new byte[32]);
         var state = new PeerState(key, PresharedKey.none(), at, Instant.EPOCH, 1, 0, 0, List.of());

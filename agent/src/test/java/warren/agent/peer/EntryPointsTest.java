@@ -57,7 +57,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
                             null,
                             List.of(),
                             i == 1);
-            peers.add(new Peer(topology, member, new RelayEndpoints(), ZERO));
+            peers.add(new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO));
         }
         entryPoints.update(peers, List.of(), ZERO);
         pass(1);
@@ -71,7 +71,13 @@ class EntryPointsTest implements EntryPoints.Outbox {
     private NodeId startWithDeadEntryPoints(int count, List<NodeId> ownRelays) {
         Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
         for (int i = 1; i <= count; i++) {
-            peers.add(new Peer(topology, entryPoint(i, false), new RelayEndpoints(), ZERO));
+            peers.add(
+                    new Peer(
+                            topology,
+                            entryPoint(i, false),
+                            new RelayEndpoints(),
+                            (_, _, _) -> {},
+                            ZERO));
         }
         entryPoints.update(peers, ownRelays, ZERO);
         return peers.getLast().id();
@@ -105,7 +111,13 @@ class EntryPointsTest implements EntryPoints.Outbox {
         Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
         int last = EntryPoints.MAX + 1;
         for (int i = 1; i <= last; i++) {
-            peers.add(new Peer(topology, entryPoint(i, i == last), new RelayEndpoints(), ZERO));
+            peers.add(
+                    new Peer(
+                            topology,
+                            entryPoint(i, i == last),
+                            new RelayEndpoints(),
+                            (_, _, _) -> {},
+                            ZERO));
         }
         entryPoints.update(peers, List.of(), ZERO);
 

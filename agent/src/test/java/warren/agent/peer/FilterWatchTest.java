@@ -27,7 +27,7 @@ class FilterWatchTest {
                         behindNat ? List.of(new NodeId(0, 2)) : List.of());
         Topology topology =
                 Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), ZERO);
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
         FailedEndpoints failed = peer.path().failed();
         failed.failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
 

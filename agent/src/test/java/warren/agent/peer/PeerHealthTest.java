@@ -23,7 +23,7 @@ class PeerHealthTest {
     private static final Endpoint AT = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);
 
     private PathKind kind = PathKind.FAR;
-    private final PeerPath path = new PeerPath(true, _ -> kind, ZERO);
+    private final PeerPath path = new PeerPath(true, _ -> kind, (_, _, _) -> {}, ZERO);
     private final PeerHealth health = new PeerHealth(path, ZERO);
 
     @BeforeEach

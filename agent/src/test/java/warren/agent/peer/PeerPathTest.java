@@ -43,7 +43,7 @@ class PeerPathTest {
     private List<Endpoint> relays = List.of(RELAY, OTHER);
 
     private static PeerPath path(boolean upgrades) {
-        return new PeerPath(upgrades, PeerPathTest::kind, ZERO);
+        return new PeerPath(upgrades, PeerPathTest::kind, (_, _, _) -> {}, ZERO);
     }
 
     private static PathKind kind(Endpoint at) {
@@ -143,7 +143,7 @@ class PeerPathTest {
         assertEquals(FAR, path.current());
 
         path.leftFailing(NEAR, TunnelHealth.FILTERED, new PathTime(nowNanos));
-        path.fallBackTo(NEAR, new PathTime(nowNanos));
+        path.fallBackTo(NEAR, "test", new PathTime(nowNanos));
         assertTrue(path.alertedFrom(CLIENT, new PathTime(nowNanos)));
         assertEquals(CLIENT, path.pending());
         assertTrue(path.needsNewSession());
@@ -179,9 +179,9 @@ class PeerPathTest {
     @Test
     void aSwitchRepeatsAHandshakeOnlyIfItIsOverdue() {
         observe(FAR, 0, 148);
-        path.fallBackTo(RELAY, new PathTime(TimeUnit.SECONDS.toNanos(1)));
+        path.fallBackTo(RELAY, "test", new PathTime(TimeUnit.SECONDS.toNanos(1)));
         assertTrue(path.needsNewSession());
-        path.fallBackTo(OTHER, new PathTime(TimeUnit.MILLISECONDS.toNanos(1100)));
+        path.fallBackTo(OTHER, "test", new PathTime(TimeUnit.MILLISECONDS.toNanos(1100)));
         assertFalse(path.needsNewSession());
     }
 
@@ -322,7 +322,7 @@ class PeerPathTest {
         hidden = true;
         working = Set.of(RELAY);
         secondsUntil(RELAY);
-        PeerPath.Round first = PeerPath.Round.NONE;
+        EndpointSearch.Round first = EndpointSearch.Round.NONE;
         while (first.direct().isEmpty()) {
             observe(RELAY, ++received, sent += 100);
             first = path.next(new PathTime(nowNanos));
@@ -387,7 +387,7 @@ class PeerPathTest {
         for (int tick = 0; tick < 600; tick++) {
             observe(inUse, 0, sent += 10);
             path.update(reach(), relays, new PathTime(nowNanos));
-            PeerPath.Round round = path.next(new PathTime(nowNanos));
+            EndpointSearch.Round round = path.next(new PathTime(nowNanos));
             full += round.hops() == 0 && round.direct().contains(FAR) ? 1 : 0;
             Endpoint choice = path.pending();
             inUse = choice == null ? inUse : choice;
@@ -414,10 +414,15 @@ class PeerPathTest {
     /// A handshake may have gone to the previous endpoint since the last observation.
     @Test
     void theFirstConnectionToAnEntryPointStartsAHandshakeAtOnce() {
-        path = new PeerPath(true, at -> at.equals(FAR) ? PathKind.FAR : PathKind.WEBSOCKET, ZERO);
+        path =
+                new PeerPath(
+                        true,
+                        at -> at.equals(FAR) ? PathKind.FAR : PathKind.WEBSOCKET,
+                        (_, _, _) -> {},
+                        ZERO);
         observe(FAR, 0, 0);
 
-        path.fallBackTo(endpoint("127.64.0.1", 293), ZERO);
+        path.fallBackTo(endpoint("127.64.0.1", 293), "test", ZERO);
 
         assertTrue(path.needsNewSession());
     }

@@ -75,7 +75,7 @@ class RelaySelectorTest {
                                 Topologies.member(PEER, List.of(), List.of(entry))),
                         endpoints);
         Peer peer = peers.get(PEER);
-        peer.path().fallBackTo(usesUdp ? udp : webSocket, ZERO);
+        peer.path().fallBackTo(usesUdp ? udp : webSocket, "test", ZERO);
         assertTrue(peer.renew(ZERO));
         RelaySelector selector = new RelaySelector(relays, endpoints, peers);
         selector.select(SELF, ZERO);
@@ -95,7 +95,7 @@ class RelaySelectorTest {
         NavigableMap<NodeId, Peer> peers = peers(members, endpoints);
         for (Peer peer : peers.values()) {
             int number = (int) peer.id().low();
-            peer.path().fallBackTo(Endpoint.of(IpAddress.v4(number), 51820), ZERO);
+            peer.path().fallBackTo(Endpoint.of(IpAddress.v4(number), 51820), "test", ZERO);
             if (number <= silent) {
                 peer.health().failed(TunnelHealth.SILENT, ZERO);
             }
@@ -138,7 +138,8 @@ class RelaySelectorTest {
             List<PeerEndpoints> members, RelayEndpoints endpoints) {
         Topology topology = Topologies.of(SELF, IpAddress.v4(9), List.of(), members);
         NavigableMap<NodeId, Peer> peers = new TreeMap<>();
-        members.forEach(it -> peers.put(it.id(), new Peer(topology, it, endpoints, ZERO)));
+        members.forEach(
+                it -> peers.put(it.id(), new Peer(topology, it, endpoints, (_, _, _) -> {}, ZERO)));
         return peers;
     }
 }

@@ -71,7 +71,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                             address,
                             List.of(),
                             false);
-            Peer peer = new Peer(topology, endpoints, new RelayEndpoints(), ZERO);
+            Peer peer = new Peer(topology, endpoints, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
             peer.update(topology, endpoints, ZERO, ZERO);
             peers.add(peer);
         }
