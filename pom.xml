@@ -23,6 +23,7 @@
     <module>linux</module>
     <module>tunnel</module>
     <module>cluster</module>
+    <module>paths</module>
     <module>control</module>
     <module>lab</module>
     <module>websocket</module>

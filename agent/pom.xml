@@ -48,6 +48,11 @@
     </dependency>
     <dependency>
       <groupId>warren</groupId>
+      <artifactId>paths</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>warren</groupId>
       <artifactId>control</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -122,6 +127,13 @@
         <dependency>
           <groupId>warren</groupId>
           <artifactId>cluster</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>warren</groupId>
+          <artifactId>paths</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

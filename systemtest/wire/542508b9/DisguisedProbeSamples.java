@@ -8,6 +8,8 @@ import warren.cluster.probe.ProbeKey;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PrivateKey;
+import warren.paths.DisguisedProbe;
+import warren.paths.ProbeLengths;
 import warren.wireguard.X25519;
 
 /// A request and a reply in each disguise.

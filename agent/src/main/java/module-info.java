@@ -15,6 +15,7 @@ module warren.agent {
     requires warren.linux;
     requires warren.tunnel;
     requires warren.cluster;
+    requires warren.paths;
     requires warren.websocket;
     requires transitive warren.control;
     requires io.helidon.webserver;

@@ -11,6 +11,13 @@ module warren.net {
             warren.wireguard,
             warren.tunnel,
             warren.cluster,
+            warren.paths,
+            warren.websocket,
+            warren.agent,
+            warren.cli;
+    exports warren.net.port to
+            warren.tunnel,
+            warren.paths,
             warren.websocket,
             warren.agent,
             warren.cli;

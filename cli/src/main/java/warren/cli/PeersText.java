@@ -8,7 +8,7 @@ import warren.control.PeerStatus;
 import warren.control.api.PathInfo;
 import warren.control.api.PeerDetail;
 import warren.control.api.ReportText;
-import warren.websocket.Loopback;
+import warren.net.port.Loopback;
 
 /// Formats `warren peers` as text.
 final class PeersText {

@@ -100,7 +100,7 @@ final class ArchitectureTest {
     private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");
 
     private static final List<String> PURE =
-            List.of("warren.net..", "warren.wireguard..", "warren.cluster..");
+            List.of("warren.net..", "warren.wireguard..", "warren.cluster..", "warren.paths..");
 
     @Test
     void scansTheWholeProduct() {
@@ -111,6 +111,7 @@ final class ArchitectureTest {
                         "linux",
                         "tunnel",
                         "cluster",
+                        "paths",
                         "control",
                         "websocket",
                         "agent",
@@ -135,6 +136,8 @@ final class ArchitectureTest {
                 .definedBy("warren.tunnel..")
                 .layer("cluster")
                 .definedBy("warren.cluster..")
+                .layer("paths")
+                .definedBy("warren.paths..")
                 .layer("control")
                 .definedBy("warren.control..")
                 .layer("websocket")
@@ -157,11 +160,20 @@ final class ArchitectureTest {
                 .mayOnlyAccessLayers("net", "wireguard", "linux")
                 .whereLayer("cluster")
                 .mayOnlyAccessLayers("net", "wireguard")
+                .whereLayer("paths")
+                .mayOnlyAccessLayers("net", "wireguard", "cluster")
                 .whereLayer("websocket")
                 .mayOnlyAccessLayers("net", "linux", "tunnel")
                 .whereLayer("agent")
                 .mayOnlyAccessLayers(
-                        "net", "wireguard", "linux", "tunnel", "cluster", "control", "websocket")
+                        "net",
+                        "wireguard",
+                        "linux",
+                        "tunnel",
+                        "cluster",
+                        "paths",
+                        "control",
+                        "websocket")
                 .whereLayer("cli")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("lab")

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import warren.net.limit.TokenBucket;
+import warren.net.port.Loopback;
 
 /// The clients of an entry point that exchange datagrams, each at a [Loopback] address of its own.
 /// Thread-safe.

@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import warren.net.WebSocketUrl;
+import warren.net.port.Loopback;
 
 /// Keeps a connection to one entry point until its thread is interrupted. New settings apply to the
 /// next connection.

@@ -9,6 +9,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import warren.net.IpAddress;
+import warren.net.port.Loopback;
 
 /// Connects a client's [JoinStream] to this node's join port, and to nothing else.
 final class JoinForwarder {

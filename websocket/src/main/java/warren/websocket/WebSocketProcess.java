@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import warren.linux.udp.UdpPort;
+import warren.net.port.Loopback;
 import warren.tunnel.ServiceProcess;
 import warren.tunnel.Standby;
 import warren.tunnel.files.SettingsWatch;

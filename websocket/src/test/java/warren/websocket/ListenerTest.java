@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
+import warren.net.port.Loopback;
 import warren.websocket.DialException.Kind;
 
 /// A real listener on loopback, with sockets in place of the tunnel, the relay and the agent.

@@ -14,6 +14,7 @@ import warren.agent.kernel.NodeNetwork;
 import warren.linux.netfilter.NftChain;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.port.FixedPorts;
 
 /// The inputs from which this node's nftables table is generated. Immutable.
 ///
@@ -41,7 +42,7 @@ public record NftRuleset(
         AccessFilters access,
         UnusedAddresses unused) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
-    public static final int INSIDE_PORT = 51820;
+    public static final int INSIDE_PORT = FixedPorts.INSIDE_TUNNEL;
 
     /// The table's name. Its family is `inet`.
     static final String TABLE = "warren";

@@ -17,19 +17,10 @@ import warren.linux.route.RtnetlinkConstants;
 import warren.linux.route.Rule;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.Underlay;
 
 /// Queries about the underlay network, answered from a [Snapshot]. Immutable.
-public final class HostNetwork {
-    /// The tunnel's overhead in bytes over IPv6: 40 for IPv6, 8 for UDP and 32 for WireGuard. It is
-    /// 20 less over IPv4, but a peer may change family.
-    public static final int OVERHEAD = 80;
-
-    /// Below this, Linux disables IPv6 on a link: RFC 8200 section 5.
-    public static final int MIN_MTU = 1280;
-
-    /// The largest packet whose WireGuard datagram still fits UDP over IPv6.
-    static final int MAX_MTU = 65535 - OVERHEAD;
-
+public final class HostNetwork implements Underlay {
     /// The usual names of links for containers and other overlays. Other hosts cannot reach their
     /// addresses.
     private static final Pattern NOT_UNDERLAY =
@@ -73,6 +64,7 @@ public final class HostNetwork {
     /// Temporary IPv6 addresses (RFC 8981) come last, because they expire within days, and the
     /// first suitable address goes into devices' files and an entry point's URL. They are still
     /// listed because the host sends from them, so peers need them to pass a stateful firewall.
+    @Override
     public List<IpAddress> ownAddresses() {
         return ownAddresses;
     }
@@ -96,7 +88,7 @@ public final class HostNetwork {
                 && assigned.flags().contains(AssignedAddress.Flag.SECONDARY);
     }
 
-    /// Whether an address belongs to this host, on any link.
+    @Override
     public boolean has(IpAddress address) {
         return assigned.contains(address);
     }
@@ -199,6 +191,7 @@ public final class HostNetwork {
 
     /// Whether an address is on-link, or in a subnet that this host belongs to but reaches through
     /// a gateway. Cloud servers with a /32 address reach their private network that way.
+    @Override
     public boolean isNear(IpAddress address) {
         Route route = route(address);
         return route != null
@@ -241,12 +234,7 @@ public final class HostNetwork {
                         .orElse(null);
     }
 
-    /// Returns the MTU of a tunnel over a path with the given MTU. May be less than 1280.
-    public static int tunnelMtu(int path) {
-        return Math.clamp(path - OVERHEAD, MIN_MTU - OVERHEAD, MAX_MTU);
-    }
-
-    /// The MTU of the route to an address.
+    @Override
     public int mtuTo(IpAddress address) {
         Route route = route(address);
         if (route != null && route.mtu() > 0) {
@@ -256,7 +244,7 @@ public final class HostNetwork {
         return link == null ? mtuOfLinks() : link.mtu();
     }
 
-    /// The smallest MTU of the underlay links. Used while no peer's address is known.
+    @Override
     public int mtuOfLinks() {
         return ownAddresses().stream()
                 .map(this::linkOf)

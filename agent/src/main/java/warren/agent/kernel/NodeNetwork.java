@@ -13,6 +13,7 @@ import warren.linux.route.Route;
 import warren.linux.sysctl.LinkSetting;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.TunnelMtu;
 
 /// Derives the complete desired state of a node's network stack from its inputs. Immutable;
 /// [#desiredState] is pure.
@@ -163,8 +164,7 @@ public record NodeNetwork(
     /// Returns 0 if the link's MTU fits the peer. IPv6 cannot use less than 1280. If the path MTU
     /// is lower, the tunnel's datagrams are fragmented.
     private int routeMtu(Peer peer, IpPrefix prefix) {
-        int fitting =
-                prefix.address().isV4() ? peer.mtu() : Math.max(peer.mtu(), HostNetwork.MIN_MTU);
+        int fitting = prefix.address().isV4() ? peer.mtu() : Math.max(peer.mtu(), TunnelMtu.MIN);
         return fitting < mtu ? fitting : 0;
     }
 

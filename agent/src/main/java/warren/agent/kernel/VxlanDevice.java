@@ -8,6 +8,7 @@ import warren.linux.route.MacAddress;
 import warren.linux.route.NewLink;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.port.FixedPorts;
 
 /// The device that sends containers' packets unencrypted to peers on trusted subnets. Its VNI and
 /// MAC addresses are computed from node addresses, so nodes need not exchange them.
@@ -15,7 +16,7 @@ public final class VxlanDevice {
     /// Starts like the names of containers' links, so that the rules of `HostFirewall` cover it.
     public static final String NAME = "wrvx";
 
-    public static final int PORT = 4789;
+    public static final int PORT = FixedPorts.VXLAN;
 
     private VxlanDevice() {}
 

@@ -18,7 +18,6 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.member.KeyPublisher;
-import warren.agent.peer.Contact;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -28,6 +27,7 @@ import warren.control.KeyStatus;
 import warren.control.api.Diagnosis;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
+import warren.paths.Contact;
 import warren.wireguard.X25519;
 
 /// Replaces this node's WireGuard key: announces the next key, waits for active peers to confirm

@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import warren.agent.member.MembersView;
 import warren.cluster.node.ClusterDescriptor;
+import warren.paths.PathSnapshot;
 
 /// Holds the current [NetworkMap]. It follows gossip at once, so readers wait for no pass; the
 /// reconciler supplies the paths and the local state. Thread-safe.

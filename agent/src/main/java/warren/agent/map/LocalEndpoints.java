@@ -8,6 +8,7 @@ import warren.agent.kernel.HostNetwork;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeContent;
 import warren.net.IpPrefix;
+import warren.paths.LocalNat;
 
 /// Computes the endpoints that this node advertises. Pure.
 ///

@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
-import warren.agent.kernel.HostNetwork;
 import warren.agent.member.MembersView;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
@@ -18,6 +17,10 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.PathSnapshot;
+import warren.paths.SelectedPath;
+import warren.paths.TunnelHealth;
+import warren.paths.TunnelMtu;
 
 /// Who owns each address, which peers exist and how each is reached. An immutable, pure function of
 /// the members, the discovered paths and this node's own state.
@@ -50,7 +53,7 @@ public final class NetworkMap {
                         .mapToInt(it -> it.selected().mtu())
                         .max()
                         .orElse(local.linkMtu());
-        this.mtu = local.linkMtu() == 0 ? 0 : Math.max(widest, HostNetwork.MIN_MTU);
+        this.mtu = local.linkMtu() == 0 ? 0 : Math.max(widest, TunnelMtu.MIN);
     }
 
     public static NetworkMap of(

@@ -17,6 +17,7 @@ import warren.control.ContainerStatus;
 import warren.control.MalformedJsonException;
 import warren.control.Message;
 import warren.net.IpAddress;
+import warren.paths.EchoOutbox;
 
 /// Sends the echo requests of [TunnelCheck]s: pings, and the diagnostic `echo` request, which
 /// agents of all releases answer with a datagram of the same length. Confined to the `paths` loop.

@@ -6,15 +6,15 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,6 @@ import warren.agent.host.Loop;
 import warren.agent.host.ProbeSocket;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
 import warren.agent.tunnel.DevicePeers;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeId;
@@ -40,11 +39,19 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
+import warren.paths.Contact;
+import warren.paths.DisguisedProbe;
+import warren.paths.PathDiscovery;
+import warren.paths.PathDiscovery.SentProbe;
+import warren.paths.PathEvent;
+import warren.paths.PathSnapshot;
+import warren.paths.ProbeOutbox;
+import warren.paths.ReceivedProbe;
+import warren.paths.Topology;
+import warren.paths.WebSocketNeeds;
 
-/// The thread `paths`, which owns all peer state. The reconciler hands it the map and the tunnel's
+/// The thread `paths`, which runs [PathDiscovery]. The reconciler hands it the map and the tunnel's
 /// counters, and reads back a [PathSnapshot]. Public methods may be called from any thread.
-///
-/// Times that go to the finder, the prober and the peers are readings of the [PathClock].
 public final class PathLoop {
     private static final Logger LOG = System.getLogger(PathLoop.class.getName());
 
@@ -62,19 +69,17 @@ public final class PathLoop {
     private final AtomicReference<@Nullable Topology> nextTopology = new AtomicReference<>();
 
     // Owned by the loop.
-    private final PathClock clock;
-    private final RoundTrips roundTrips;
-    private final Prober prober;
     private final Echoes echoes;
-    private final PathFinder finder;
-    private final DeadPeerSweep sweep;
+    private final PathDiscovery discovery;
     private final RelayRegistrar registrar;
     private final WebSockets webSockets;
     private final KeyNotices notices;
-    private final FinderSchedule schedule;
+    private final PathLog log = new PathLog();
 
     // Read by any thread.
+    private volatile @Nullable ProbeSocket socket;
     private volatile @Nullable RelayServer relay;
+    private volatile boolean busy;
     private volatile PathSnapshot snapshot = PathSnapshot.NONE;
     private volatile boolean alerted;
     private volatile boolean portTaken;
@@ -98,35 +103,37 @@ public final class PathLoop {
         this.relays = relayMbit > 0;
         this.onChange = onChange;
         this.names = new EndpointNames(onChange);
-        this.clock = new PathClock(host::nanoTime);
-        this.roundTrips = new RoundTrips(host::nanoTime);
-        this.prober = new Prober(host.instant(), clock.now(), roundTrips::probeSent);
         this.echoes = new Echoes(host, cluster, agents);
-        this.finder = new PathFinder(prober, echoes, this::testEntryPoint, clock.now());
-        this.sweep = new DeadPeerSweep(prober, finder::peer, clock.now());
+        this.discovery =
+                new PathDiscovery(new Probes(), echoes, this::on, host.instant(), host.nanoTime());
         this.signs = signs;
         this.webSockets = webSockets;
         this.registrar = new RelayRegistrar(host, relayDirectory, relayMbit);
         this.notices = notices;
-        this.schedule = new FinderSchedule(clock.now());
     }
 
     public void start() throws IOException {
-        prober.start(host.openProbes((from, datagram) -> enqueue(from, datagram, false)));
+        socket = host.openProbes((from, datagram) -> enqueue(from, datagram, false));
         if (relays) {
             registrar.resume();
-            ProbeSocket socket = host.openProbes((from, datagram) -> enqueue(from, datagram, true));
-            relay = new RelayServer(registrar, prober, notices, socket);
+            ProbeSocket atRelay =
+                    host.openProbes((from, datagram) -> enqueue(from, datagram, true));
+            relay = new RelayServer(registrar, discovery, notices, atRelay);
         } else {
             registrar.end();
         }
-        echoes.start((number, addresses) -> loop.offer(() -> echoed(number, addresses)));
+        echoes.start(
+                (number, addresses) ->
+                        offer(nowNanos -> discovery.echoed(number, addresses, nowNanos)));
         loop.start();
     }
 
     public void stop() {
         loop.stop(Loop.TIMEOUT);
-        prober.close();
+        discovery.close();
+        if (socket != null) {
+            socket().close();
+        }
         echoes.close();
         notices.clear();
         RelayServer server = relay;
@@ -145,7 +152,7 @@ public final class PathLoop {
     public NftRuleset.Ports ports(int tunnel) {
         RelayServer server = relay;
         return new NftRuleset.Ports(
-                tunnel, prober.socket().port(), server == null ? 0 : server.socket().port());
+                tunnel, socket().port(), server == null ? 0 : server.socket().port());
     }
 
     public List<Diagnosis> problems() {
@@ -164,7 +171,7 @@ public final class PathLoop {
     /// Whether the tunnel's counters should be observed often: because it sends much to some peer,
     /// so that a dead path should be noticed soon, or because a path is failing its check.
     public boolean isBusy() {
-        return prober.isBusy() || alerted;
+        return busy || alerted;
     }
 
     /// Adds the address at which a member answered a join exchange to its candidates.
@@ -174,7 +181,7 @@ public final class PathLoop {
 
     /// Takes effect with the next [#observe].
     public void setMembers(NetworkMap map, HostNetwork underlay) {
-        setTopology(Topology.of(map, underlay, names, joinAddresses, host.nanoTime()));
+        setTopology(MapTopology.of(map, underlay, names, joinAddresses, host.nanoTime()));
     }
 
     void setTopology(Topology topology) {
@@ -209,33 +216,16 @@ public final class PathLoop {
     private void observe(Map<NodeId, PeerState> states, @Nullable PrivateKey key) {
         Topology topology = nextTopology.getAndSet(null);
         if (topology != null) {
-            finder.updateTopology(topology, clock.now());
+            discovery.updateTopology(topology, host.nanoTime());
         }
-        if (key != null) {
-            prober.updateKeys(finder.peers(), states, key, clock.now());
-            key.destroy();
-        }
-        finder.observe(states, host.instant(), clock.now());
-        publishContacts();
+        discovery.observe(states, key, host.instant(), host.nanoTime());
+        contacts = discovery.contacts();
         if (key != null) { // a new device has no peers yet, and the relay must keep its members
+            key.destroy();
             sessionsChanged();
         }
         publish();
-        findSoon();
-    }
-
-    /// Also tells gossip which of the members that it does not hear still have a working tunnel.
-    private void publishContacts() {
-        Instant now = host.instant();
-        Map<NodeId, Contact> observed = HashMap.newHashMap(finder.peers().size());
-        for (Peer peer : finder.peers()) {
-            Contact contact = peer.path().activity().contact();
-            observed.put(peer.id(), contact);
-            if (!peer.endpoints().alive() && contact.hasReceivedSince(contact(peer.id()), now)) {
-                signs.tunnelReceived().accept(peer.id());
-            }
-        }
-        contacts = observed;
+        loop.dueBy(discovery.dueNanos());
     }
 
     /// While another program holds the tunnel's port, probes to that port are ignored. A reply
@@ -250,9 +240,8 @@ public final class PathLoop {
     public void applied(NetworkMap map, NodeRecord own) {
         loop.offer(
                 () -> {
-                    finder.applied(map.paths(), clock.now());
-                    sweep.update(own.id(), map.tunnelPeers());
-                    notices.update(own, map.tunnelPeers(), prober.socket()::send, host.nanoTime());
+                    discovery.applied(map.paths(), own.id(), map.tunnelPeers(), host.nanoTime());
+                    notices.update(own, map.tunnelPeers(), socket()::send, host.nanoTime());
                     sessionsChanged();
                     loop.dueBy(host.nanoTime());
                 });
@@ -260,27 +249,18 @@ public final class PathLoop {
 
     /// Takes the map whose routes the kernel now has.
     public void routed(NetworkMap map) {
-        loop.offer(
-                () -> {
-                    if (finder.routed(map::usesVxlan)) {
-                        findSoon();
-                    }
-                });
+        offer(nowNanos -> discovery.routed(map::usesVxlan, nowNanos));
     }
 
     private void sessionsChanged() {
         Map<NodeId, WireguardKeys> keys = new HashMap<>();
-        for (Peer peer : finder.peers()) {
-            ProbeSession session = peer.session();
-            if (session != null) {
-                keys.put(
-                        peer.id(),
-                        new WireguardKeys(session.publicKey(), notices.nextKey(peer.id())));
-                if (session.hasEndpoint()) {
-                    notices.locate(peer.id(), session.endpoint(), host.nanoTime());
-                }
-            }
-        }
+        discovery.forEachTunnelPeer(
+                peer -> {
+                    keys.put(peer.id(), new WireguardKeys(peer.key(), notices.nextKey(peer.id())));
+                    if (peer.endpoint() != null) {
+                        notices.locate(peer.id(), peer.endpoint(), host.nanoTime());
+                    }
+                });
         registrar.update(keys);
     }
 
@@ -289,7 +269,7 @@ public final class PathLoop {
     /// @return tells later whether the reply has arrived; null if the test proves nothing
     public Supplier<@Nullable Boolean> test(NodeId id) {
         AtomicReference<@Nullable SentProbe> sent = new AtomicReference<>();
-        loop.offer(() -> sent.set(sendTest(finder.peer(id))));
+        loop.offer(() -> sent.set(discovery.sendTest(id, host.nanoTime())));
         return () ->
                 Optional.ofNullable(sent.get())
                         .filter(it -> it.expectsReply() || it.reply().get())
@@ -310,25 +290,6 @@ public final class PathLoop {
         return echoes.times().roundTrip(id, host.nanoTime());
     }
 
-    private record SentProbe(AtomicBoolean reply, boolean expectsReply) {}
-
-    private @Nullable SentProbe sendTest(@Nullable Peer peer) {
-        ProbeSession session = peer == null ? null : peer.session();
-        if (peer == null || session == null || !session.hasEndpoint()) {
-            return null;
-        }
-        boolean direct = peer.kind(session.endpoint().withoutSource()).isDirectUdp();
-        Endpoint at = direct ? session.endpoint() : peer.path().lastDirect();
-        if (at == null) {
-            return null;
-        }
-        AtomicBoolean reply =
-                session.expectReply(prober.send(peer, at, ProbeSocket.HOPS, Probe.LENGTH));
-        // If the tunnel left the endpoint because it was silent, a lost probe is expected and says
-        // nothing about the peer's agent. A reply still proves that UDP passes again.
-        return new SentProbe(reply, direct || peer.path().failed().contains(at));
-    }
-
     /// Keeps only the head of a probe: thousands of 64 KiB may wait.
     private void enqueue(Endpoint from, byte[] datagram, boolean atRelay) {
         RelayServer server = atRelay ? relay : null;
@@ -345,102 +306,83 @@ public final class PathLoop {
             loop.offer(() -> server.forward(from, header, datagram));
         } else if (header != null) {
             loop.offer(
-                    () ->
-                            notices.receive(
-                                    header,
-                                    datagram,
-                                    from,
-                                    prober.socket()::send,
-                                    host.nanoTime()));
+                    () -> notices.receive(header, datagram, from, socket()::send, host.nanoTime()));
         }
     }
 
     private void receive(
             Endpoint from, byte[] head, boolean disguised, @Nullable RelayServer server) {
-        Prober.Received received = prober.read(head);
-        if (received == null
-                || (server == null && (portTaken || finder.ignores(received.peer(), from)))) {
-            return;
-        }
-        Probe probe = received.probe();
-        ProbeSession session = received.session();
-        Peer peer = received.peer();
-        if (server != null) {
+        ReceivedProbe received = discovery.read(head);
+        if (received != null && server != null) {
             server.receive(from, received);
             loop.dueBy(registrar.check(host.nanoTime())); // its process may have to start
-        } else if (probe.seen() != null) {
-            session.answered(probe, clock.now());
-            loop.dueBy(clock.toHostNanos(session.dueAt()));
-            if (!finder.isInsideTunnel(peer, from)) {
-                roundTrips.probeAnswered(peer.id(), probe.counter());
-            }
-            if (!peer.endpoints().alive()) {
-                signs.probeAnswered().accept(peer.id());
-            }
-            if (finder.answered(peer, probe, from, clock.now())) {
-                findSoon();
-            }
-        } else if (session.isNew(probe)) {
-            int length = PathFinder.replyLength(peer, probe.size(), clock.now());
-            Probe reply = new Probe(length, probe.counter(), from);
-            prober.socket().send(from, Prober.seal(reply, session, disguised));
-            if (!disguised && finder.probedBy(peer, from, probe.size(), clock.now())) {
-                findSoon();
-            }
+        } else if (received != null && !portTaken) {
+            discovery.receive(received, from, disguised, host.nanoTime());
+            loop.dueBy(discovery.dueNanos());
         }
     }
 
-    private void echoed(long number, List<IpAddress> addresses) {
-        if (finder.echoed(number, addresses, clock.now())) {
-            findSoon();
-        }
-    }
-
-    private void testEntryPoint(NodeId id, boolean rejoin) {
-        Loop.Task passed =
+    /// Passes an event to path discovery on the loop, with the time.
+    private void offer(LongConsumer event) {
+        loop.offer(
                 () -> {
-                    finder.entryPointPassed(id, clock.now());
-                    findSoon();
-                };
-        webSockets.test(id, rejoin, () -> loop.offer(passed));
+                    event.accept(host.nanoTime());
+                    loop.dueBy(discovery.dueNanos());
+                });
     }
 
-    private void findSoon() {
-        schedule.request(clock.now());
-        loop.dueBy(clock.toHostNanos(schedule.dueAt()));
-    }
-
-    /// Runs what follows the [PathClock], and returns the host's time at which to call again.
-    private long discoverPaths() {
-        clock.adjust(roundTrips.typicalNanos());
-        PathTime now = clock.now();
-        if (finder.clockLags(clock.lagNanos(), now)) {
-            schedule.request(now);
+    private void on(PathEvent event) {
+        switch (event) {
+            case PathEvent.TestDue(NodeId id, boolean rejoin) ->
+                    webSockets.test(
+                            id,
+                            rejoin,
+                            () -> offer(nowNanos -> discovery.entryPointPassed(id, nowNanos)));
+            case PathEvent.ProbeAnswered it -> signs.probeAnswered().accept(it.peer());
+            case PathEvent.TunnelReceived it -> signs.tunnelReceived().accept(it.peer());
+            case PathEvent.Transition it -> log.transition(it);
+            case PathEvent.Changed it -> log.changed(it);
+            case PathEvent.Overloaded _ -> log.overloaded(host.nanoTime());
         }
-        if (now.hasReached(schedule.dueAt())) {
-            schedule.ran(finder.run(now), finder.peers().size(), now);
-            publish();
-        }
-        PathTime next = prober.measure(finder.peers(), this::findSoon, now);
-        return clock.wakeUpNanos(sweep.run(now, PathTime.earlier(next, schedule.dueAt())));
     }
 
     private long onTimer(long nowNanos) {
-        long next = Deadlines.earlier(discoverPaths(), registrar.check(nowNanos));
-        WebSockets.Needs needs = finder.webSockets();
+        discovery.run(host.nanoTime());
+        publish();
+        long next = Deadlines.earlier(discovery.dueNanos(), registrar.check(nowNanos));
+        WebSocketNeeds needs = discovery.webSockets();
         if (needs != null) {
             next = Deadlines.earlier(next, webSockets.update(needs, nowNanos));
         }
-        return Deadlines.earlier(next, notices.send(prober.socket()::send, nowNanos));
+        return Deadlines.earlier(next, notices.send(socket()::send, nowNanos));
     }
 
     private void publish() {
         boolean wasAlerted = alerted;
-        alerted = finder.isAlerted(clock.now());
+        alerted = discovery.isAlerted();
+        busy = discovery.isBusy();
         PathSnapshot before = snapshot;
-        snapshot = finder.snapshot(); // even if it is equal, so that the next comparison is cheap
+        snapshot =
+                discovery.snapshot(); // even if it is equal, so that the next comparison is cheap
         if (!snapshot.equals(before) || (alerted && !wasAlerted)) {
             onChange.run();
+        }
+    }
+
+    private ProbeSocket socket() {
+        return Objects.requireNonNull(socket);
+    }
+
+    /// Forwards to the socket, which opens only in [#start].
+    private final class Probes implements ProbeOutbox {
+        @Override
+        public void send(Endpoint to, byte[] payload, int hops) {
+            socket().send(to, payload, hops);
+        }
+
+        @Override
+        public void fragment(IpAddress to, int mtu) {
+            socket().fragment(to, mtu);
         }
     }
 }

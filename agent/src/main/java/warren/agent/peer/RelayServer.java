@@ -6,32 +6,32 @@ import warren.cluster.node.NodeId;
 import warren.cluster.probe.KeyNotice;
 import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
+import warren.paths.PathDiscovery;
+import warren.paths.ReceivedProbe;
 
 /// Answers at the relay's port: registers members that want traffic forwarded, and forwards their
 /// key notices. Confined to the `paths` loop.
 record RelayServer(
-        RelayRegistrar registrar, Prober prober, KeyNotices notices, ProbeSocket socket) {
+        RelayRegistrar registrar, PathDiscovery discovery, KeyNotices notices, ProbeSocket socket) {
     /// A member that is not listed at its source endpoint must first answer a probe there.
-    void receive(Endpoint from, Prober.Received received) {
-        NodeId id = received.peer().id();
+    void receive(Endpoint from, ReceivedProbe received) {
+        NodeId id = received.sender();
         Probe probe = received.probe();
-        ProbeSession session = received.session();
         Probe request = null;
         if (probe.seen() != null) {
             request = registrar.proven(id, from, probe.counter());
-        } else if (!session.isNew(probe)) {
+        } else if (!received.acceptRequest()) {
             return;
         } else if (registrar.isListed(id, from)) {
             request = probe;
         } else {
-            long counter = prober.nextCounter();
+            long counter = discovery.nextCounter();
             if (registrar.challenge(id, from, probe, counter)) {
-                socket.send(from, new Probe(Probe.LENGTH, counter, null).seal(session.key()));
+                socket.send(from, received.seal(new Probe(Probe.LENGTH, counter, null)));
             }
         }
         if (request != null && registrar.admit(id, from)) {
-            socket.send(
-                    from, new Probe(request.size(), request.counter(), from).seal(session.key()));
+            socket.send(from, received.seal(new Probe(request.size(), request.counter(), from)));
         }
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Path discovery. One [warren.agent.peer.Peer] per member chooses that member's endpoint, on the
-/// `paths` loop, from the tunnel's counters and the probes of [warren.cluster.probe].
+/// Runs [warren.paths] on the `paths` loop, with the sockets, the relay's registrations and the key
+/// notices that share that loop.
 @NullMarked
 package warren.agent.peer;
 

@@ -18,8 +18,8 @@ import warren.cluster.gossip.Gossip;
 import warren.control.api.Diagnosis;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
+import warren.net.port.Loopback;
 import warren.tunnel.relay.RelayOptions;
-import warren.websocket.Loopback;
 
 /// The ports on which a node listens, now or on demand. Immutable.
 public final class PortTable {

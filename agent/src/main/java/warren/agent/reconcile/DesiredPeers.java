@@ -9,9 +9,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
-import warren.agent.map.TunnelHealth;
-import warren.agent.peer.Contact;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.TunnelKeys;
@@ -19,6 +16,9 @@ import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.net.PeerState;
 import warren.net.PublicKey;
+import warren.paths.Contact;
+import warren.paths.PathSnapshot;
+import warren.paths.TunnelHealth;
 
 /// Derives the device's peers from the map. Confined to the reconcile loop.
 final class DesiredPeers {

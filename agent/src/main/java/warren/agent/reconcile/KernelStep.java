@@ -23,7 +23,6 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.SelectedPath;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
@@ -31,6 +30,7 @@ import warren.control.api.Diagnosis;
 import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
+import warren.paths.SelectedPath;
 
 /// Derives links, addresses and routes from the map, and applies the differences. Confined to the
 /// reconcile loop.

@@ -26,6 +26,7 @@ import warren.control.TrustRequest;
 import warren.control.api.Diagnosis;
 import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
+import warren.paths.TunnelMtu;
 
 /// Applies the [NetworkMap] to the kernel and the tunnel. [#run] lists the phases in the order
 /// that keeps plaintext and forbidden traffic out. Confined to the reconcile loop.
@@ -193,7 +194,7 @@ public final class Pass {
         Snapshot snapshot = before.links().contains(link) ? before : kernel.snapshot();
         HostNetwork now = new HostNetwork(snapshot);
         underlay = now;
-        map.update(local -> local.withLinkMtu(HostNetwork.tunnelMtu(now.mtuOfLinks())));
+        map.update(local -> local.withLinkMtu(TunnelMtu.over(now.mtuOfLinks())));
         return new StartedTunnel(link.index(), snapshot);
     }
 

@@ -8,10 +8,10 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.key.KeyRotation;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
-import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.cluster.node.NodeId;
 import warren.net.DeviceState;
+import warren.paths.Contact;
 
 /// Updates the tunnel's key and peers, with the paths that path discovery selects from the
 /// tunnel's current counters. Confined to the reconcile loop.

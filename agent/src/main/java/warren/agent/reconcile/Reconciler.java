@@ -19,7 +19,6 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.map.LiveMap;
-import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.ProblemCode;
 import warren.agent.reconcile.Pass.Scope;
@@ -28,6 +27,7 @@ import warren.control.TrustRequest;
 import warren.control.api.Diagnosis;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
+import warren.paths.Contact;
 
 /// The thread `reconcile`, which decides when a [Pass] runs, and with which scope.
 ///

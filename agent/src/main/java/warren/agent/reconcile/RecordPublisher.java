@@ -10,7 +10,6 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.map.LiveMap;
 import warren.agent.map.LocalEndpoints;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
 import warren.agent.map.SharedSubnets;
 import warren.agent.member.GossipLoop;
 import warren.agent.problem.ProblemCode;
@@ -24,6 +23,7 @@ import warren.control.TrustRequest;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.PathSnapshot;
 
 /// Keeps the endpoints, claims, trusted subnets and relays in this node's record current. Confined
 /// to the reconcile loop, except for the public methods.

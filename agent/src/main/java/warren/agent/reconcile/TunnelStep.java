@@ -12,7 +12,6 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.key.KeySwitch;
 import warren.agent.map.NetworkMap;
-import warren.agent.peer.Contact;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.DevicePeers;
 import warren.agent.tunnel.DeviceWriter;
@@ -26,6 +25,7 @@ import warren.net.DeviceState;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
+import warren.paths.Contact;
 import warren.wireguard.X25519;
 
 /// Keeps the tunnel running, with the map's peers. Confined to the reconcile loop.

@@ -36,8 +36,9 @@ import warren.control.api.Diagnosis;
 import warren.control.api.Routes;
 import warren.net.Endpoint;
 import warren.net.WebSocketUrl;
+import warren.net.port.Loopback;
+import warren.paths.WebSocketNeeds;
 import warren.tunnel.relay.RelayOptions;
-import warren.websocket.Loopback;
 import warren.websocket.ProbePorts;
 import warren.websocket.ProxySettings;
 import warren.websocket.Settings;
@@ -127,7 +128,7 @@ public final class WebSocketService implements WebSockets, Feature {
     }
 
     @Override
-    public long update(Needs needs, long nowNanos) {
+    public long update(WebSocketNeeds needs, long nowNanos) {
         tester.report(needs.missed());
         if (!needs.connected().equals(connected)) {
             connected = needs.connected();

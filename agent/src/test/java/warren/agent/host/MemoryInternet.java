@@ -22,8 +22,8 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerConfig;
 import warren.net.PublicKey;
+import warren.net.port.Loopback;
 import warren.tunnel.relay.RelayOptions;
-import warren.websocket.Loopback;
 import warren.websocket.Settings;
 
 /// Replaces the LAN of a [MemoryNetwork] with NATs, relays and WebSocket connections. Relays and

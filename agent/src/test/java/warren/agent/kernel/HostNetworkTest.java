@@ -19,6 +19,7 @@ import warren.linux.route.RtnetlinkConstants;
 import warren.linux.route.Rule;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.TunnelMtu;
 
 class HostNetworkTest {
     private final FakeKernel kernel = new FakeKernel();
@@ -132,7 +133,7 @@ class HostNetworkTest {
     }
 
     private int mtuTo(String peer) {
-        return HostNetwork.tunnelMtu(underlay().mtuTo(IpAddress.parse(peer)));
+        return TunnelMtu.over(underlay().mtuTo(IpAddress.parse(peer)));
     }
 
     private Link up(Link link, String... addresses) {

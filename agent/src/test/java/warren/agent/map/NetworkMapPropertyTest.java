@@ -35,6 +35,9 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
+import warren.paths.PathSnapshot;
+import warren.paths.SelectedPath;
+import warren.paths.TunnelHealth;
 
 /// Random clusters whose claims crowd a small range, so that most of them collide.
 @ExtendWith(FastCurves.class)

@@ -22,6 +22,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
+import warren.paths.PathSnapshot;
 
 class NetworkMapTest {
     private static final ClusterId CLUSTER = new ClusterId(0x1122334455L);

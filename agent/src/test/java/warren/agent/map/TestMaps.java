@@ -6,6 +6,7 @@ import warren.agent.member.MembersView;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeRecord;
+import warren.paths.PathSnapshot;
 
 /// Maps without discovered paths.
 public final class TestMaps {

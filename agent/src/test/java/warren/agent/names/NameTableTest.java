@@ -15,10 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
-import warren.agent.map.SelectedPath;
 import warren.agent.map.TestMaps;
-import warren.agent.map.TunnelHealth;
 import warren.agent.member.MembersView;
 import warren.agent.store.SavedNode;
 import warren.agent.store.TestNodes;
@@ -32,6 +29,9 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.PathSnapshot;
+import warren.paths.SelectedPath;
+import warren.paths.TunnelHealth;
 
 @ExtendWith(FastCurves.class)
 class NameTableTest {

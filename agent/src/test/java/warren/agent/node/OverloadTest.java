@@ -69,7 +69,7 @@ class OverloadTest {
     @Test
     void lateRepliesSlowDownPathDiscovery() {
         List<String> messages = new ArrayList<>();
-        Logger clock = Logger.getLogger("warren.agent.peer.PathClock");
+        Logger clock = Logger.getLogger("warren.agent.peer.PathLog");
         clock.setLevel(Level.INFO);
         clock.setFilter(line -> !messages.add(line.getMessage()));
         try {

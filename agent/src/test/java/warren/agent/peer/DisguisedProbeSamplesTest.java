@@ -14,6 +14,8 @@ import warren.cluster.probe.ProbeKey;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PrivateKey;
+import warren.paths.DisguisedProbe;
+import warren.paths.ProbeLengths;
 import warren.wireguard.X25519;
 
 /// Reads the disguised probes that 542508b9 wrote.

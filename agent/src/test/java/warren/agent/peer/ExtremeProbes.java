@@ -18,6 +18,8 @@ import warren.cluster.probe.ProbeKey;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PublicKey;
+import warren.paths.DisguisedProbe;
+import warren.paths.ProbeLengths;
 import warren.tunnel.relay.RelayOptions;
 
 /// A malicious member's datagrams to one victim outside the tunnel, on a host in memory.

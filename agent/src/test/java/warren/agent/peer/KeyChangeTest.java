@@ -21,8 +21,6 @@ import warren.agent.host.AgentSocket;
 import warren.agent.host.MemoryHost;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.map.PathSnapshot;
-import warren.agent.map.SelectedPath;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
@@ -34,6 +32,11 @@ import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
+import warren.paths.PathSnapshot;
+import warren.paths.PeerEndpoints;
+import warren.paths.SelectedPath;
+import warren.paths.Topologies;
+import warren.paths.TunnelMtu;
 import warren.wireguard.X25519;
 
 /// Three nodes probe each other. `a` reaches `relay` directly and `b` only through it.
@@ -105,7 +108,13 @@ class KeyChangeTest {
                     states.add(state(peer));
                 }
             }
-            paths.setTopology(Topologies.of(id, host, members));
+            paths.setTopology(
+                    Topologies.of(
+                            TestNodes.CLUSTER,
+                            id,
+                            new HostNetwork(host.kernel().snapshot()),
+                            List.of(),
+                            members));
             paths.observe(new DeviceState(host.tunnel().state().privateKey(), PORT, 0, states));
         }
 
@@ -124,7 +133,7 @@ class KeyChangeTest {
                     works ? peer.bytes : 0,
                     peer.bytes,
                     0,
-                    Topologies.allowedIps(peer.id));
+                    Topologies.allowedIps(TestNodes.CLUSTER, peer.id));
         }
     }
 
@@ -178,7 +187,7 @@ class KeyChangeTest {
         pass(1);
         assertEquals(before, a.paths.snapshot());
         assertEquals(
-                HostNetwork.tunnelMtu(1400),
+                TunnelMtu.over(1400),
                 assertInstanceOf(SelectedPath.Vxlan.class, before.paths().get(relay.id).selected())
                         .mtu());
         String listed = Files.readString(relay.files.resolve("members"));
@@ -192,7 +201,7 @@ class KeyChangeTest {
         network.narrow(1380);
         pass(30);
         assertEquals(
-                HostNetwork.tunnelMtu(1380),
+                TunnelMtu.over(1380),
                 a.paths.snapshot().paths().get(relay.id).selected().mtu(),
                 "probes work with the new keys");
         assertEquals(relay.id, Topologies.relay(a.paths.snapshot(), b.id));

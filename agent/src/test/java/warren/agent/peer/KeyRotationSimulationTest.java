@@ -44,6 +44,7 @@ import warren.net.Endpoint;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
+import warren.paths.Contact;
 import warren.wireguard.X25519;
 
 /// A year of [KeyRotation] and [KeyNotices] with packet loss, partitions and crashes. There is no

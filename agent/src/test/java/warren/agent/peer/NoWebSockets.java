@@ -3,11 +3,12 @@ package warren.agent.peer;
 
 import java.util.concurrent.TimeUnit;
 import warren.cluster.node.NodeId;
+import warren.paths.WebSocketNeeds;
 
 /// For clusters without an entry point.
 final class NoWebSockets implements WebSockets {
     @Override
-    public long update(Needs needs, long nowNanos) {
+    public long update(WebSocketNeeds needs, long nowNanos) {
         return nowNanos + TimeUnit.MINUTES.toNanos(1);
     }
 

@@ -19,6 +19,7 @@ import warren.agent.host.AgentSocket;
 import warren.agent.host.MemoryHost;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.host.ProbeSocket;
+import warren.agent.kernel.HostNetwork;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
@@ -29,6 +30,7 @@ import warren.net.Endpoint;
 import warren.net.PeerConfig;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
+import warren.paths.Topologies;
 import warren.tunnel.relay.RelayOptions;
 import warren.wireguard.X25519;
 
@@ -70,7 +72,7 @@ class PathLoopTest {
         PeerConfig known =
                 PeerConfig.of(publicKey(PEER))
                         .withEndpoint(Endpoint.of(peer.address(), PORT))
-                        .withAllowedIps(Topologies.allowedIps(PEER_ID));
+                        .withAllowedIps(Topologies.allowedIps(TestNodes.CLUSTER, PEER_ID));
         node.tunnel().apply(device.withPrivateKey(OWN).withPeers(List.of(known)));
         paths =
                 new PathLoop(
@@ -87,8 +89,10 @@ class PathLoopTest {
         paths.start();
         paths.setTopology(
                 Topologies.of(
+                        TestNodes.CLUSTER,
                         new NodeId(0, 1),
-                        node,
+                        new HostNetwork(node.kernel().snapshot()),
+                        List.of(),
                         List.of(Topologies.member(PEER_ID, List.of(), List.of()))));
         paths.observe(node.tunnel().state());
         network.pass(Duration.ofSeconds(1));

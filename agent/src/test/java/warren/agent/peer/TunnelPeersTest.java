@@ -4,7 +4,6 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static warren.agent.peer.Times.ZERO;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -30,6 +29,9 @@ import warren.net.PeerConfig;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
+import warren.paths.PeerEndpoints;
+import warren.paths.TestFinder;
+import warren.paths.Topologies;
 
 /// From candidates to the peers of a device in memory, while no probe is answered.
 class TunnelPeersTest {
@@ -44,8 +46,7 @@ class TunnelPeersTest {
     private final Map<PublicKey, NodeId> ids = new HashMap<>();
 
     private boolean holdsEndpoints = true;
-    private final PathFinder finder =
-            new PathFinder((_, _, _, _) -> -1, new NoEchoes(), (_, _) -> {}, ZERO);
+    private final TestFinder finder = new TestFinder();
 
     private record Wanted(
             PublicKey key,
@@ -282,7 +283,7 @@ class TunnelPeersTest {
     @Test
     void anEndpointThatAnswersProbesSurvivesANewAnnouncement() throws IOException {
         settle(START, wanted(alpha, List.of(SECOND), "10.100.4.0/26"));
-        finder.peer(id(alpha)).path().answered(SECOND, ZERO);
+        finder.probeAnswered(id(alpha), SECOND, 0);
         Wanted more = wanted(alpha, List.of(FIRST, SECOND), "10.100.4.0/26");
         assertEquals(List.of(), settle(START.plusSeconds(1), more));
     }
@@ -347,7 +348,7 @@ class TunnelPeersTest {
     private Map<NodeId, PeerState> observe(Instant now) throws IOException {
         Map<NodeId, PeerState> byNode = new HashMap<>();
         device.state().peers().forEach(peer -> byNode.put(id(peer.publicKey()), peer));
-        finder.observe(byNode, now, new PathTime(Duration.between(START, now).toNanos()));
+        finder.observe(byNode, now, Duration.between(START, now).toNanos());
         return byNode;
     }
 
@@ -358,7 +359,7 @@ class TunnelPeersTest {
                         .toList();
         finder.updateTopology(
                 Topologies.of(new NodeId(1, 1), IpAddress.parse("192.0.2.100"), List.of(), members),
-                new PathTime(Duration.between(START, now).toNanos()));
+                Duration.between(START, now).toNanos());
         Map<NodeId, PeerState> byNode = observe(now);
         List<DesiredPeer> desired = new ArrayList<>();
         for (Wanted each : peers) {
@@ -371,7 +372,7 @@ class TunnelPeersTest {
                             each.allowedIps,
                             finder.snapshot().paths().get(id).switchTo(),
                             DesiredPeer.Handshake.IF_NEEDED,
-                            finder.peer(id).path().activity().contact().hadSession(),
+                            finder.contact(id).hadSession(),
                             0));
         }
         return PeerPlan.changes(desired, device.state().peers(), byNode, holdsEndpoints);

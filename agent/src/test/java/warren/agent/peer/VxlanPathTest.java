@@ -4,10 +4,8 @@ package warren.agent.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static warren.agent.peer.Times.ZERO;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -20,10 +18,8 @@ import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.LocalEndpoints;
-import warren.agent.map.LocalNat;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.SelectedPath;
 import warren.agent.map.SharedSubnets;
 import warren.agent.member.MembersView;
 import warren.agent.store.TestNodes;
@@ -34,7 +30,6 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.probe.Probe;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.net.Endpoint;
@@ -42,6 +37,9 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
+import warren.paths.LocalNat;
+import warren.paths.SelectedPath;
+import warren.paths.TestFinder;
 
 /// When a peer is reached by VXLAN.
 class VxlanPathTest {
@@ -50,28 +48,8 @@ class VxlanPathTest {
 
     private final FakeKernel kernel = new FakeKernel();
     private boolean open = true;
-    private long echoes;
     private final NodeRecord self = TestNodes.node("a", 1).own();
-    private final List<Endpoint> probed = new ArrayList<>();
-    private final PathFinder finder =
-            new PathFinder(
-                    (_, to, _, _) -> {
-                        probed.add(to);
-                        return probed.size() - 1;
-                    },
-                    new EchoOutbox() {
-                        @Override
-                        public long echo(NodeId peer, int size, boolean toAgent) {
-                            return echoes++;
-                        }
-
-                        @Override
-                        public long ping(IpAddress to, int size) {
-                            return echoes++;
-                        }
-                    },
-                    (_, _) -> {},
-                    ZERO);
+    private final TestFinder finder = new TestFinder();
     private final Map<NodeId, PeerState> device = new HashMap<>();
     private LocalState local = LocalState.NONE.withVxlan(subnets("10.0.0.0/24"), Map.of());
     private long nowNanos;
@@ -185,25 +163,14 @@ class VxlanPathTest {
     private SelectedPath selected(Member peer, long nanos) {
         for (long end = nowNanos + nanos; nowNanos < end; nowNanos += LATER / 40) {
             finder.updateTopology(
-                    Topology.of(
+                    MapTopology.of(
                             map(peer), underlay(), new EndpointNames(() -> {}), Map.of(), nowNanos),
-                    new PathTime(nowNanos));
-            finder.observe(device, NOW, new PathTime(nowNanos));
-            int first = probed.size();
-            long firstEcho = echoes;
-            finder.run(new PathTime(nowNanos));
-            for (long i = firstEcho; i < echoes; i++) {
-                finder.echoed(i, List.of(IpAddress.parse("fd00::2")), new PathTime(nowNanos));
-            }
-            for (int i = first; i < probed.size(); i++) {
-                if (open && probed.get(i).port() == VxlanDevice.PORT) {
-                    finder.answered(
-                            finder.peer(peer.id()),
-                            new Probe(0, i, Endpoint.of(IpAddress.parse("10.0.0.1"), 1)),
-                            probed.get(i),
-                            new PathTime(nowNanos));
-                }
-            }
+                    nowNanos);
+            finder.observe(device, NOW, nowNanos);
+            finder.run(
+                    to -> open && to.port() == VxlanDevice.PORT,
+                    Endpoint.of(IpAddress.parse("10.0.0.1"), 1),
+                    nowNanos);
         }
         return map(peer).path(peer.id());
     }

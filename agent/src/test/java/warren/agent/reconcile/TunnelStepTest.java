@@ -25,11 +25,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
-import warren.agent.map.SelectedPath;
-import warren.agent.map.TunnelHealth;
 import warren.agent.member.MembersView;
-import warren.agent.peer.Contact;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.agent.tunnel.DesiredPeer;
@@ -56,6 +52,10 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
+import warren.paths.Contact;
+import warren.paths.PathSnapshot;
+import warren.paths.SelectedPath;
+import warren.paths.TunnelHealth;
 import warren.wireguard.X25519;
 
 class TunnelStepTest {

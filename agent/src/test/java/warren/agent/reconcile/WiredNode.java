@@ -43,9 +43,6 @@ import warren.agent.kernel.NetlinkKernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
-import warren.agent.map.PathSnapshot;
-import warren.agent.map.SelectedPath;
-import warren.agent.map.TunnelHealth;
 import warren.agent.member.MembersView;
 import warren.agent.process.Tool;
 import warren.agent.store.TestNodes;
@@ -74,6 +71,9 @@ import warren.linux.tun.Tun;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
+import warren.paths.PathSnapshot;
+import warren.paths.SelectedPath;
+import warren.paths.TunnelHealth;
 
 /// A node's real ruleset, routes and fast path in a namespace. The test holds the far end of each
 /// link, and so plays the containers, the LAN and WireGuard.

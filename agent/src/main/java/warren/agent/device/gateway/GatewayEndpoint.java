@@ -13,13 +13,13 @@ import warren.agent.config.AgentConfig;
 import warren.agent.feature.NodeCore;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.EndpointInput;
-import warren.agent.map.LocalNat;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.PublicAddresses;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.HostPort;
 import warren.control.RefusedException;
 import warren.net.Endpoint;
+import warren.paths.LocalNat;
 import warren.tunnel.relay.RelayOptions;
 
 /// Where a new device reaches its gateway.

@@ -22,7 +22,6 @@ import warren.agent.diagnostics.status.RestrictedNetworks;
 import warren.agent.diagnostics.why.PathEndInspector;
 import warren.agent.diagnostics.why.PathProblems;
 import warren.agent.feature.NodeCore;
-import warren.agent.kernel.HostNetwork;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
@@ -41,6 +40,7 @@ import warren.control.api.DoctorDetail;
 import warren.control.api.StepDetail;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
+import warren.paths.TunnelMtu;
 import warren.tunnel.confine.PrivilegeNote;
 import warren.tunnel.relay.RelayOptions;
 
@@ -263,7 +263,7 @@ public record Doctor(
         return CheckResult.of(
                 "MTU",
                 path + (connected.size() > 1 ? ", the lowest of all paths" : ""),
-                mtu < HostNetwork.MIN_MTU ? small : null);
+                mtu < TunnelMtu.MIN ? small : null);
     }
 
     private NetworkMap map() {

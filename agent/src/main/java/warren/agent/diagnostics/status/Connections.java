@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import warren.agent.peer.Contact;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.PeerCount;
+import warren.paths.Contact;
 
 /// Which peers this node reaches, determined without sending anything.
 ///

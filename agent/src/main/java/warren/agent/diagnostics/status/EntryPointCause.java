@@ -6,11 +6,11 @@ import java.util.Optional;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.SelectedPath;
 import warren.agent.problem.ProblemCode;
 import warren.agent.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.control.api.Diagnosis;
+import warren.paths.SelectedPath;
 
 /// Decides whether a failed WebSocket connection explains why a peer does not answer. Pure.
 final class EntryPointCause {

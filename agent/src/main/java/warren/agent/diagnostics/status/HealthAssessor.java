@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.feature.NodeCore;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
-import warren.agent.map.SelectedPath;
 import warren.agent.member.GossipLoop;
 import warren.agent.peer.PathLoop;
 import warren.agent.websocket.EntryFailure;
@@ -26,6 +25,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.api.Diagnosis;
+import warren.paths.SelectedPath;
 
 /// Runs the local checks, and tests the peers that do not answer. A healthy node sends nothing for
 /// this. Thread-safe.

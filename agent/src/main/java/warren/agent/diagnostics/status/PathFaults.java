@@ -12,15 +12,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
-import warren.agent.map.SelectedPath;
-import warren.agent.map.TunnelHealth;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
+import warren.paths.PathSnapshot;
+import warren.paths.SelectedPath;
+import warren.paths.TunnelHealth;
 import warren.tunnel.relay.RelayOptions;
 
 /// Describes paths that reach a running peer, but do not carry its traffic as they should.

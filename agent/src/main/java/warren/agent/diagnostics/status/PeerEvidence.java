@@ -48,7 +48,7 @@ public record PeerEvidence(
         PROBE_REPLY,
         /// A probe to WireGuard's port was not answered. Relayed paths cannot be probed.
         PROBE_LOST,
-        /// This fact and the next three mirror the path's [warren.agent.map.TunnelHealth].
+        /// This fact and the next three mirror the path's [warren.paths.TunnelHealth].
         ECHOES_DROPPED,
         FILTERED,
         SMALL_ONLY,

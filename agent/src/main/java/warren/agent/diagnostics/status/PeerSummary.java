@@ -8,13 +8,13 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.SelectedPath;
-import warren.agent.peer.Contact;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.api.PathInfo;
 import warren.net.Endpoint;
-import warren.websocket.Loopback;
+import warren.net.port.Loopback;
+import warren.paths.Contact;
+import warren.paths.SelectedPath;
 
 /// One peer and the path that carries its traffic now. Immutable.
 ///

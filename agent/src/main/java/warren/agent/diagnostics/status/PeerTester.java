@@ -30,10 +30,8 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.SelectedPath;
 import warren.agent.member.Rejoiner;
 import warren.agent.member.SharedAddresses;
-import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.agent.peer.PublicAddresses;
 import warren.cluster.node.HostPort;
@@ -48,6 +46,8 @@ import warren.control.Message;
 import warren.control.api.Diagnosis;
 import warren.control.api.SideDetail;
 import warren.net.IpAddress;
+import warren.paths.Contact;
+import warren.paths.SelectedPath;
 
 /// Gathers [PeerEvidence]. Thread-safe; blocks for 1.5 to 3 s if a peer is known to be silent,
 /// and longer if its path may be slow (see [DiagnosticClient#timeout]).

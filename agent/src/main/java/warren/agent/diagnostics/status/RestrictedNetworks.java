@@ -4,10 +4,10 @@ package warren.agent.diagnostics.status;
 import java.util.ArrayList;
 import java.util.List;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.SelectedPath;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeContent;
 import warren.net.IpAddress;
+import warren.paths.SelectedPath;
 
 /// Recognizes the networks in which a failed TCP connection is normal, and so proves no fault.
 /// Pure.

@@ -17,7 +17,6 @@ import warren.agent.host.Loop;
 import warren.agent.map.NetworkMap;
 import warren.agent.member.Keyring;
 import warren.agent.member.SecretRotator;
-import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
@@ -39,6 +38,7 @@ import warren.control.api.PathInfo;
 import warren.control.api.PeerDetail;
 import warren.control.api.StatusDetail;
 import warren.net.PeerState;
+import warren.paths.Contact;
 
 /// Reports the map and the tunnel's counters in the records of the API. Thread-safe.
 ///

@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
 import warren.agent.map.SharedSubnets;
 import warren.agent.member.MembersView;
 import warren.agent.problem.ProblemCode;
@@ -19,6 +18,7 @@ import warren.cluster.node.NodeContent;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.PathSnapshot;
 
 /// Explains why traffic on a trusted LAN does not use VXLAN. Pure.
 public final class TrustMismatches {

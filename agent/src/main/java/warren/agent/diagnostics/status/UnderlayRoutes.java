@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
-import warren.agent.map.SelectedPath;
 import warren.agent.map.SharedSubnets;
 import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
@@ -19,6 +18,7 @@ import warren.control.api.Diagnosis;
 import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
+import warren.paths.SelectedPath;
 
 /// Checks this host's routes to the addresses at which a peer can be tried.
 final class UnderlayRoutes {

@@ -22,10 +22,7 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.LiveMap;
-import warren.agent.map.LocalNat;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
-import warren.agent.peer.Contact;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.CheckResult;
 import warren.cluster.node.ContainerNetwork;
@@ -33,6 +30,9 @@ import warren.cluster.node.Member;
 import warren.control.api.Diagnosis;
 import warren.linux.route.Link;
 import warren.net.IpAddress;
+import warren.paths.Contact;
+import warren.paths.LocalNat;
+import warren.paths.PathSnapshot;
 
 /// Checks this node's side of a path. Changes nothing. Thread-safe; blocks for half a second for
 /// each silent container.

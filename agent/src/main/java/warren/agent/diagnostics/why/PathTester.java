@@ -21,13 +21,13 @@ import warren.agent.diagnostics.status.PeerTester;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
-import warren.agent.map.SelectedPath;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
+import warren.paths.SelectedPath;
 
 /// Tries one connection that starts on this node, and gathers the facts for its [PathVerdict].
 /// Thread-safe; blocks for a few seconds if the connection fails.

@@ -4,11 +4,11 @@ package warren.agent.diagnostics.why;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.kernel.HostNetwork;
 import warren.agent.map.LiveMap;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.control.api.Diagnosis;
+import warren.paths.TunnelMtu;
 
 /// Tests whether the path of a connection carries more than the small packets of a handshake.
 /// Thread-safe; blocks until the replies or a timeout.
@@ -29,10 +29,7 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathSta
         boolean mayWork = reply.is(Reply.Kind.ANSWERED) || (open && reply.is(Reply.Kind.NOT_TRIED));
         Member peer = tester.connection().to().node();
         int pathMtu = peer == null ? map.get().mtu() : map.get().mtu(peer.id());
-        int mtu =
-                tester.connection().address().isV4()
-                        ? pathMtu
-                        : Math.max(pathMtu, HostNetwork.MIN_MTU);
+        int mtu = tester.connection().address().isV4() ? pathMtu : Math.max(pathMtu, TunnelMtu.MIN);
         Integer size =
                 reply.is(Reply.Kind.ANSWERED) && admitsPing ? tester.passingSize(mtu, reply) : null;
         Diagnosis stall = reportedStall(size);

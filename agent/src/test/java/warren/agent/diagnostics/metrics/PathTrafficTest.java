@@ -9,8 +9,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.kernel.ByteCounts;
-import warren.agent.map.SelectedPath;
-import warren.agent.peer.Contact;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -21,6 +19,8 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
+import warren.paths.Contact;
+import warren.paths.SelectedPath;
 
 class PathTrafficTest {
     private static final SelectedPath DIRECT = new SelectedPath.Direct(List.of(), 1420);

@@ -9,7 +9,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
 import warren.agent.member.MembersView;
 import warren.agent.store.SavedNode;
 import warren.agent.store.TestNodes;
@@ -21,6 +20,7 @@ import warren.cluster.node.NodeRecord;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.PathSnapshot;
 
 final class AddressShortageTest {
     private final AddressShortage shortage = new AddressShortage();

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import warren.agent.container.AddressUse;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
-import warren.agent.map.PathSnapshot;
 import warren.agent.member.MembersView;
 import warren.agent.store.SavedNode;
 import warren.agent.store.TestNodes;
@@ -26,6 +25,7 @@ import warren.control.AddressReport;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.PathSnapshot;
 
 class AddressTableTest {
     private final NodeRecord self =

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.diagnostics.remote.Steps;
-import warren.agent.peer.Contact;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.TestNodes;
@@ -33,6 +32,7 @@ import warren.control.PeerCount;
 import warren.control.Step;
 import warren.control.api.Diagnosis;
 import warren.control.api.SideDetail;
+import warren.paths.Contact;
 
 class HealthReportTest {
     private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
-import warren.agent.map.TunnelHealth;
 import warren.agent.member.MembersView;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Member;
@@ -23,6 +22,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
+import warren.paths.TunnelHealth;
 
 /// The problems that this package reports, with realistic names.
 public final class StatusSamples {

@@ -10,12 +10,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.kernel.Kernel;
-import warren.agent.map.SelectedPath;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
 import warren.control.api.Diagnosis;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
+import warren.paths.SelectedPath;
 
 final class UnderlayRoutesTest {
     private final MemoryNetwork network = new MemoryNetwork(1);

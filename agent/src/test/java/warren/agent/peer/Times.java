@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package warren.agent.peer;
-
-final class Times {
-    static final PathTime ZERO = new PathTime(0);
-
-    private Times() {}
-}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.paths;
+
+import org.jspecify.annotations.Nullable;
+import warren.net.Endpoint;
+
+/// An endpoint that was chosen for a peer, and that the tunnel does not show yet. Immutable.
+///
+/// @param repeatsHandshake whether the previous endpoint has left a handshake unanswered
+/// @param writtenAt null until the reconciler has set the endpoint in the tunnel
+record EndpointWrite(Endpoint endpoint, boolean repeatsHandshake, @Nullable PathTime writtenAt) {
+    EndpointWrite written(Endpoint written, PathTime now) {
+        return writtenAt == null && written.equals(endpoint)
+                ? new EndpointWrite(endpoint, repeatsHandshake, now)
+                : this;
+    }
+
+    /// Whether the tunnel shows the endpoint, or has had its time and must have roamed since.
+    boolean isOver(@Nullable Endpoint observed, PathTime now) {
+        return endpoint.equals(observed)
+                || (writtenAt != null && now.since(writtenAt) >= Timings.ENDPOINT_WRITE);
+    }
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.paths;
+
+import java.util.Collection;
+import warren.net.Endpoint;
+import warren.net.port.Loopback;
+
+/// One entry point that this node may reach over WebSocket. It is probed on its current path while
+/// there is trouble. If it stays silent, or its path fails a [TunnelCheck], it is tested over
+/// WebSocket, then connected ([EntryState]), and used once a probe is answered there. Only replies
+/// count, because a firewall may block one direction.
+final class EntryPoint {
+    /// How many unanswered probes make an entry point silent.
+    private static final int SILENT = 4;
+
+    /// After this many unanswered probes, the interval is [Timings#SLOW_ENTRY_PROBE].
+    private static final int SLOW = 60;
+
+    private final Peer peer;
+    private final EntryPoints.Outbox outbox;
+    private final EntryTests tests;
+
+    /// Only [#apply] changes the state.
+    private EntryState state = new EntryState.Idle();
+
+    private boolean probing = true;
+    private int unanswered;
+    private PathTime probeAt;
+    private PathTime udpRetryAt;
+    private PathTime keptUntil;
+
+    /// Whether this node reaches the entry point only through another relay, and so cannot register
+    /// with it, while a member that relies on the entry point is unreachable.
+    private boolean neededAsRelay;
+
+    /// The most peers that were alive at once since the entry point last worked. Its other clients
+    /// look dead while it is down, but they test it too.
+    private int livePeers;
+
+    EntryPoint(Peer peer, EntryPoints.Outbox outbox, PathTime now) {
+        this.peer = peer;
+        this.outbox = outbox;
+        this.tests = new EntryTests(now);
+        this.probeAt = now;
+        this.udpRetryAt = now;
+        this.keptUntil = now;
+    }
+
+    /// A spare that replaces a silent entry point, and so needs a connection at once.
+    static EntryPoint ofSpare(Peer peer, EntryPoints.Outbox outbox, int livePeers, PathTime now) {
+        EntryPoint entry = new EntryPoint(peer, outbox, now);
+        entry.unanswered = SILENT + 1;
+        entry.keptUntil = now.plus(Timings.SPARE_TURN);
+        entry.livePeers = livePeers;
+        return entry;
+    }
+
+    private void apply(EntryState.Event event, PathTime now) {
+        EntryState next = state.next(event, now);
+        if (next.getClass() != state.getClass()) {
+            peer.transitions().add(state, next, event);
+        }
+        state = next;
+    }
+
+    Peer peer() {
+        return peer;
+    }
+
+    int livePeers() {
+        return livePeers;
+    }
+
+    boolean isConnected() {
+        return state.isConnected();
+    }
+
+    boolean mayBeReplaced(PathTime now) {
+        return now.hasReached(keptUntil);
+    }
+
+    boolean isSilent() {
+        TunnelCheck check = peer.health().check();
+        return unanswered > SILENT
+                || peer.health().hasFailed()
+                || (check != null && check.isOverdue());
+    }
+
+    /// Whether the tunnel to the entry point should use the connection. That is also better than a
+    /// path through another entry point.
+    boolean needsConnection() {
+        return isSilent() || peer.path().kind() == PathKind.WEBSOCKET_RELAY || neededAsRelay;
+    }
+
+    private Endpoint loopback() {
+        return Loopback.Role.TUNNEL.endpoint(peer.id().low());
+    }
+
+    /// Notes a probe reply from this endpoint.
+    void answered(Endpoint at, PathTime now) {
+        if (needsConnection() && at.equals(loopback())) {
+            peer.path().fallBackTo(at, "the entry point answers over WebSocket", now);
+        }
+        // A reply from an endpoint that has failed its check proves nothing.
+        if (!peer.path().failed().contains(at)) {
+            unanswered = 0;
+            probing = false;
+        }
+    }
+
+    void testPassed(PathTime now) {
+        apply(EntryState.Event.TEST_PASSED, now);
+        tests.passed();
+        probeAt = now;
+        unanswered = Math.min(unanswered, SILENT + 1);
+    }
+
+    /// Sends the probes and starts the test that are due.
+    ///
+    /// @param alive how many of the peers are alive
+    /// @param watched whether some peer has just stopped answering
+    void run(Collection<Peer> peers, int alive, boolean watched, PathTime now) {
+        neededAsRelay = peer.path().kind() == PathKind.RELAY && hasUnreachableClient(peers);
+        // The connection takes seconds, so it is prepared while the check runs to its end.
+        boolean needed = needsConnection() || peer.health().isFailingCheck();
+        if (isUsed(peers)) {
+            apply(EntryState.Event.USED, now);
+        } else {
+            apply(needed ? EntryState.Event.NEEDED : EntryState.Event.UNNEEDED, now);
+        }
+
+        boolean works = unanswered == 0 && !peer.isFailing();
+        livePeers = works ? alive : Math.clamp(livePeers, alive, peers.size());
+        if (!needed) {
+            tests.reset(now);
+        } else if (tests.takeTurn(livePeers, now)) {
+            outbox.test(peer.id(), isSilent() && tests.hasAnyPassed() && isConnected());
+        }
+        probe(watched, now);
+    }
+
+    private boolean hasUnreachableClient(Collection<Peer> peers) {
+        return peers.stream()
+                .filter(it -> it.endpoints().alive() && it.health().health().isFailure())
+                .anyMatch(it -> it.endpoints().relays().contains(peer.id()));
+    }
+
+    private boolean isUsed(Collection<Peer> peers) {
+        Endpoint relay = Loopback.relayOf(loopback());
+        return loopback().equals(peer.path().current())
+                || peers.stream().anyMatch(it -> relay.equals(it.path().current()));
+    }
+
+    private void probe(boolean watched, PathTime now) {
+        PeerPath path = peer.path();
+        Endpoint current = path.current();
+        if (loopback().equals(current) && now.hasReached(udpRetryAt)) {
+            udpRetryAt = now.plus(Timings.UDP_RETRY);
+            path.retrySoon(now);
+        }
+
+        boolean connecting = isConnected() && needsConnection();
+        probing = (probing || connecting || watched || peer.isFailing()) && !path.isOnTrial();
+        if (!probing || now.isBefore(probeAt)) {
+            return;
+        }
+        probeAt = now.plus(unanswered < SLOW ? Timings.ENTRY_PROBE : Timings.SLOW_ENTRY_PROBE);
+        unanswered = Math.min(unanswered + 1, SLOW);
+        if (path.isRelayed()) {
+            outbox.call(peer);
+        } else if (current != null) {
+            outbox.probe(peer, current);
+        }
+        if (connecting && !loopback().equals(current)) {
+            outbox.probe(peer, loopback());
+        }
+    }
+
+    /// When [#run] has something to do, or `otherwise` if that is earlier.
+    PathTime dueAt(PathTime otherwise) {
+        return probing ? PathTime.earlier(otherwise, probeAt) : otherwise;
+    }
+}

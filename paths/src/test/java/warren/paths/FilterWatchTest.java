@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.paths;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static warren.paths.Times.ZERO;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+class FilterWatchTest {
+    private static final Endpoint FAILED = Endpoint.of(IpAddress.v4(1), 51820);
+
+    @ParameterizedTest
+    @CsvSource({"true, false, false", "true, true, true", "false, false, true"})
+    void silenceShortensTheBackoffOnlyIfTheEndpointMayBeANatMapping(
+            boolean advertised, boolean behindNat, boolean shortened) {
+        PeerEndpoints member =
+                Topologies.member(
+                        new NodeId(0, 1),
+                        advertised ? List.of(FAILED) : List.of(),
+                        behindNat ? List.of(new NodeId(0, 2)) : List.of());
+        Topology topology =
+                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        FailedEndpoints failed = peer.path().failed();
+        failed.failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
+
+        FilterWatch watch =
+                new FilterWatch(new PathRequests((_, _, _, _) -> -1, new NoEchoes()), ZERO);
+        for (int second = 0; second < 30; second++) {
+            watch.run(List.of(peer), new PathTime(TimeUnit.SECONDS.toNanos(second)));
+        }
+
+        assertEquals(
+                shortened,
+                failed.mayTry(FAILED, false, new PathTime(TimeUnit.SECONDS.toNanos(30))));
+    }
+}
