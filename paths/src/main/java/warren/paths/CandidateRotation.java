@@ -8,7 +8,6 @@ import warren.net.Endpoint;
 /// Gives each of a peer's endpoints ten seconds of traffic while no session comes up. This needs no
 /// probe replies: the peer's agent may be down.
 final class CandidateRotation {
-
     private @Nullable Endpoint candidate;
     private List<Endpoint> candidates = List.of();
 

@@ -19,7 +19,6 @@ import warren.net.Endpoint;
 /// The live nodes share this work: each probes the members between itself and the next live member
 /// on the circle of IDs whose release sweeps too.
 final class DeadPeerSweep {
-
     /// A sweep, a repeated handshake and a refutation together take less than 15 s.
     private static final int STEPS = 8;
 

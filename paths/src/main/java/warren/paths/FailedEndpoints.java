@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.paths;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.BoundedMap;
 import warren.net.Endpoint;
 
 /// The endpoints of one peer that have failed a [TunnelCheck], and when the next trial may start.
 /// Such an endpoint still answers probes, and each trial that fails interrupts traffic. One filter
-/// usually affects all of a peer's endpoints, so they share one backoff.
+/// usually affects all of a peer's endpoints, so they share one backoff. While
+/// [FilterWatch] sees the filter on an endpoint, that endpoint gets no trial at all.
 final class FailedEndpoints {
-
     /// After this many tests without any reply, an endpoint is taken to be gone.
     private static final int SILENT_TESTS = 3;
 
@@ -25,8 +27,21 @@ final class FailedEndpoints {
         /// How many of [FilterWatch]'s tests in a row got no reply at all.
         private int silentTests;
 
+        /// Whether such silence has had its chance to shorten a backoff.
+        private boolean expired;
+
+        /// Whether the endpoint lost packets at random. Lost probes then show no filter.
+        private boolean lossy;
+
+        /// The filter that [FilterWatch] sees; null if it sees none.
+        private @Nullable TunnelHealth filter;
+
+        /// When the endpoint last failed, or last showed its filter.
+        private PathTime evidentAt;
+
         Failure(PathTime failedAt) {
             this.failedAt = failedAt;
+            this.evidentAt = failedAt;
         }
     }
 
@@ -63,6 +78,8 @@ final class FailedEndpoints {
             count = Math.min(count + 1, Timings.RETRY_PAUSES.size());
         }
         failure.failedAt = now;
+        failure.evidentAt = now;
+        failure.lossy = reason.blamesPath() ? reason == TunnelHealth.LOSSY : failure.lossy;
         failure.repaired = false;
         lastFailureAt = now;
         retried = false;
@@ -85,6 +102,8 @@ final class FailedEndpoints {
             failure.repaired = true;
             failure.detectable = true;
             failure.silentTests = 0;
+            failure.expired = false;
+            failure.filter = null;
         }
     }
 
@@ -104,14 +123,17 @@ final class FailedEndpoints {
     /// @param urgent whether no path works. There is no traffic to protect then, so only the
     ///     endpoint's own failure counts, with the shortest backoff
     boolean mayTry(Endpoint endpoint, boolean urgent, PathTime now) {
+        Failure failure = failures.get(endpoint);
         if (urgent) {
-            Failure failure = failures.get(endpoint);
             return failure == null
                     || failure.repaired
                     || now.since(failure.failedAt) >= Timings.RETRY_PAUSES.getFirst();
         }
         if (isEmpty()) {
             return true;
+        }
+        if (failure != null && failure.filter != null) {
+            return false;
         }
         boolean othersTurn = cleared != null && !cleared.equals(endpoint);
         PathTime dueAt = retryAt().plus(othersTurn ? Timings.RETRY_WINDOW : 0);
@@ -127,28 +149,61 @@ final class FailedEndpoints {
                 && (first == null || first.repaired || first.failedAt.isBefore(second.failedAt));
     }
 
-    /// The endpoints whose retry [#filterGone] could bring forward.
-    List<Endpoint> inLongBackoff(PathTime now) {
-        return count > 1 && !shortened && now.isBefore(retryAt())
-                ? failures.keySet().stream().filter(this::contains).toList()
-                : List.of();
+    /// The endpoints whose retry a test could bring forward, or could prevent.
+    ///
+    /// @param wanted accepts the endpoints that would be retried when the backoff ends
+    List<Endpoint> toWatch(Predicate<Endpoint> wanted, PathTime now) {
+        if (isEmpty()) {
+            return List.of();
+        }
+        boolean waiting = !shortened && now.isBefore(retryAt());
+        List<Endpoint> watched = new ArrayList<>();
+        failures.forEach(
+                (endpoint, failure) -> {
+                    boolean mayHold = !failure.lossy && wanted.test(endpoint);
+                    if (!failure.repaired
+                            && ((waiting && count > 1)
+                                    || (mayHold && (waiting || failure.filter != null)))) {
+                        watched.add(endpoint);
+                    }
+                });
+        return watched;
+    }
+
+    /// Notes the filter that tests show on an endpoint, or with null that they no longer show one.
+    void setFilter(Endpoint endpoint, @Nullable TunnelHealth filter, PathTime now) {
+        Failure failure = failures.get(endpoint);
+        if (failure == null || failure.repaired) {
+            return;
+        }
+        TunnelHealth next = failure.lossy ? null : filter;
+        if (next != null) {
+            failure.evidentAt = now;
+        } else if (failure.filter != null) {
+            retried = false; // the backoff may have ended long ago
+        }
+        failure.filter = next;
     }
 
     /// Notes that not even a plain probe was answered. The endpoint may be a NAT mapping that has
     /// expired, so that its filter can no longer be watched. This shortens one backoff.
-    void unanswered(Endpoint endpoint) {
+    ///
+    /// @param mayHaveExpired false if the endpoint is known to be permanent
+    void unanswered(Endpoint endpoint, boolean mayHaveExpired, PathTime now) {
         Failure failure = failures.get(endpoint);
-        if (failure != null && ++failure.silentTests == SILENT_TESTS) {
-            shortened = true;
+        if (failure != null && ++failure.silentTests >= SILENT_TESTS) {
+            setFilter(endpoint, null, now);
+            shortened |= mayHaveExpired && !failure.expired;
+            failure.expired = true;
         }
     }
 
-    /// Notes that [DisguisedProbe]s to an endpoint were lost, while a plain probe passed.
-    void filterSeen(Endpoint endpoint) {
+    /// Notes that [DisguisedProbe]s to an endpoint were lost, while another probe passed.
+    void probesLost(Endpoint endpoint) {
         Failure failure = failures.get(endpoint);
         if (failure != null) {
             failure.detectable = true;
-            failure.silentTests = failure.silentTests < SILENT_TESTS ? 0 : failure.silentTests;
+            failure.silentTests = 0;
         }
     }
 
@@ -168,15 +223,24 @@ final class FailedEndpoints {
         if (count == 0) {
             return false;
         }
-        failures.values().removeIf(it -> now.since(it.failedAt) > Timings.FAILURE_MEMORY);
+        failures.values().removeIf(it -> now.since(it.evidentAt) > Timings.FAILURE_MEMORY);
         count = failures.isEmpty() ? 0 : count;
         boolean due = !retried && !isEmpty() && now.hasReached(retryAt());
         retried |= due;
         return due;
     }
 
-    /// The fault of a path that has also failed its retry; null if there is none.
+    /// The fault of a path that has also failed its retry, or whose filter is seen; null if there
+    /// is none.
     @Nullable TunnelHealth confirmed(PathTime now) {
-        return !isEmpty() && now.since(retryAt()) < Timings.RETRY_WINDOW ? confirmed : null;
+        if (isEmpty()) {
+            return null;
+        }
+        for (Failure failure : failures.values()) {
+            if (failure.filter != null) {
+                return failure.filter;
+            }
+        }
+        return now.since(retryAt()) < Timings.RETRY_WINDOW ? confirmed : null;
     }
 }

@@ -13,7 +13,6 @@ import warren.net.Endpoint;
 /// then the previous direct endpoint. Probes cannot test these, because a relay forwards no probes
 /// and a peer whose agent is down answers none.
 final class Fallbacks {
-
     /// Enough for the relays of both ends.
     private static final int MAX_HANDSHAKES = 2 * NodeContent.MAX_RELAYS;
 

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
-/// Notices when a filter on a direct path has been removed, so that the path is retried before its
-/// backoff ends. It sends [DisguisedProbe]s, which unlike a retry interrupt no traffic.
+/// Watches the filter on a direct path that has failed, with [DisguisedProbe]s, which unlike a
+/// retry
+/// interrupt no traffic. The path is not retried while the filter is there, and is retried before
+/// its backoff ends once the filter is gone.
 final class FilterWatch {
-
     /// All of these must be answered, so that a path with heavy loss does not pass by chance.
     private static final int DATA_PROBES = 8;
 
@@ -22,10 +23,23 @@ final class FilterWatch {
         private final Peer peer;
         private final Endpoint endpoint;
         private int replies;
+        private int dataReplies;
+        private boolean handshakeAnswered;
 
         Test(Peer peer, Endpoint endpoint) {
             this.peer = peer;
             this.endpoint = endpoint;
+        }
+
+        /// The filter that the replies point to; null if packets of every kind have passed.
+        @Nullable TunnelHealth filter() {
+            if (!peer.endpoints().answersDisguisedProbes()) {
+                return null;
+            }
+            if (!handshakeAnswered) {
+                return TunnelHealth.FILTERED;
+            }
+            return dataReplies == 0 ? TunnelHealth.SMALL_ONLY : null;
         }
     }
 
@@ -48,9 +62,10 @@ final class FilterWatch {
         if (running != null) {
             FailedEndpoints failed = running.peer.path().failed();
             if (running.replies > 0) {
-                failed.filterSeen(running.endpoint);
-            } else if (mayHaveExpired(running)) {
-                failed.unanswered(running.endpoint);
+                failed.probesLost(running.endpoint);
+                failed.setFilter(running.endpoint, running.filter(), now);
+            } else {
+                failed.unanswered(running.endpoint, mayHaveExpired(running), now);
             }
             running = null;
         }
@@ -77,7 +92,7 @@ final class FilterWatch {
     }
 
     private void enqueue(Peer peer, PathTime now) {
-        for (Endpoint endpoint : peer.path().failed().inLongBackoff(now)) {
+        for (Endpoint endpoint : peer.path().failed().toWatch(peer.path()::wouldPrefer, now)) {
             if (peer.endpoints().alive() && peer.kind(endpoint).isDirectUdp()) {
                 waiting.add(new Test(peer, endpoint));
             }
@@ -89,9 +104,12 @@ final class FilterWatch {
                 test.peer,
                 test.endpoint,
                 length,
-                (_, _) -> {
+                (_, now) -> {
+                    test.dataReplies += length == ProbeLengths.DATA ? 1 : 0;
+                    test.handshakeAnswered |= length == ProbeLengths.HANDSHAKE;
                     if (test.equals(running) && ++test.replies == PROBES) {
                         running = null;
+                        test.peer.path().failed().setFilter(test.endpoint, null, now);
                         test.peer.path().failed().filterGone(test.endpoint);
                     }
                     return false;

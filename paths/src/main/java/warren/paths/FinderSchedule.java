@@ -4,7 +4,6 @@ package warren.paths;
 /// Decides when the [PathFinder] runs. A run visits every peer, and each peer has its own events
 /// and deadlines, so without a pause the work would be quadratic.
 final class FinderSchedule {
-
     private PathTime dueAt;
     private PathTime allowedAt;
 

@@ -11,7 +11,6 @@ import java.util.function.LongSupplier;
 /// case, since a fault loses probes instead of delaying them. A slower clock then lengthens all
 /// timeouts and lowers all rates by the same factor.
 final class PathClock {
-
     private static final int MAX_SLOWDOWN = 8;
 
     private final LongSupplier host;

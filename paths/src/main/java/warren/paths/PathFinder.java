@@ -31,7 +31,6 @@ import warren.net.port.Loopback;
 /// It visits up to a thousand peers several times a second, so what depends on all of them is
 /// recomputed only when the summary of one has changed.
 final class PathFinder {
-
     interface Outbox {
         /// Sends a probe and returns its counter, or -1 if the peer has no key yet.
         ///

@@ -16,7 +16,6 @@ import warren.net.PeerState;
 
 /// Everything that path discovery knows about one member.
 final class Peer {
-
     /// What relay selection and the published path depend on. Cheap to build and compare.
     ///
     /// @param at the endpoint in use

@@ -12,7 +12,6 @@ import warren.net.PublicKey;
 /// Detects that a peer has stopped answering, from the tunnel's counters. A short silence starts
 /// probing ([#isUnanswered]); one that outlasts WireGuard's own timers is reported ([Contact]).
 final class PeerActivity {
-
     /// How many bytes may go unanswered. That is more than a few keepalives, which get no answer.
     private static final long UNANSWERED_BYTES = 200;
 

@@ -14,6 +14,8 @@ import warren.net.IpAddress;
 /// @param vxlan the one of those from which it may send by VXLAN; null if there is none
 /// @param relays the members that forward for it
 /// @param entryPoint whether it accepts WebSocket connections
+/// @param answersDisguisedProbes whether its release answers [DisguisedProbe]s. If not, their loss
+///     is no sign of a filter
 public record PeerEndpoints(
         NodeId id,
         boolean alive,
@@ -21,4 +23,5 @@ public record PeerEndpoints(
         List<IpAddress> trusted,
         @Nullable IpAddress vxlan,
         List<NodeId> relays,
-        boolean entryPoint) {}
+        boolean entryPoint,
+        boolean answersDisguisedProbes) {}

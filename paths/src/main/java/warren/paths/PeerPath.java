@@ -384,6 +384,11 @@ final class PeerPath {
         return state instanceof Lost lost && now.since(lost.since()) >= nanos;
     }
 
+    /// Whether the path would move to this endpoint if the endpoint worked.
+    boolean wouldPrefer(Endpoint endpoint) {
+        return !works() || search.isBetter(endpoint, current());
+    }
+
     boolean isOnTrial() {
         return state instanceof Trial;
     }

@@ -8,7 +8,6 @@ import warren.net.Endpoint;
 /// Paces the rounds of one search for a peer's endpoint, and remembers the best endpoint that has
 /// replied. A new instance is already running.
 final class ProbeAttempt {
-
     /// How many rounds include a call.
     private static final int CALLS = 3;
 

@@ -23,7 +23,6 @@ import warren.wireguard.X25519;
 
 /// Seals, sends and authenticates probes, and paces path MTU discovery.
 final class Prober implements PathFinder.Outbox {
-
     /// How many rounds start at once. The socket's buffer holds their probes.
     private static final int BURST = 8;
 

@@ -20,7 +20,6 @@ import warren.paths.Peer.Summary;
 
 /// Selects the relays that this node registers with, announces and uses for each peer.
 final class RelaySelector {
-
     /// How many members are tried as relays at once.
     private static final int SEARCHED = 4;
 

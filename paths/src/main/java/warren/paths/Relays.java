@@ -16,7 +16,6 @@ import warren.net.Endpoint;
 
 /// Keeps this node registered with relays, and tracks which of them reply.
 final class Relays {
-
     /// A relay that leaves three probes in a row unanswered counts as dead.
     private static final int TRIES = 3;
 

@@ -13,7 +13,6 @@ import warren.cluster.node.NodeId;
 /// The entry points for which [EntryPoints] has no room. A node that reaches nobody cannot tell
 /// which of them are running, so it tests them in turn.
 final class SpareEntryPoints {
-
     private final EntryPoints.Outbox outbox;
 
     /// When each may be tested again, in the order of their turns.

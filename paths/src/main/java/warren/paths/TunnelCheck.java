@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// adds a small request and a probe outside the tunnel, whose replies show what kind of fault it
 /// is.
 final class TunnelCheck {
-
     /// The largest packet that the tunnel carries over the smallest supported path MTU.
     static final int USEFUL_SIZE = TunnelMtu.MIN - TunnelMtu.OVERHEAD;
 

@@ -12,7 +12,6 @@ import warren.paths.TunnelCheck.Round;
 
 /// Runs the [TunnelCheck]s of all peers, within limits that do not depend on the cluster's size.
 final class TunnelChecker {
-
     /// Trials and entry points are exempt, because other traffic waits for their results. A check
     /// that waits for its budget does not count.
     private static final int MAX_RUNNING = 32;

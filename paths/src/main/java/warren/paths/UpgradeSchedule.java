@@ -3,7 +3,6 @@ package warren.paths;
 
 /// Decides when the next [ProbeAttempt] for a peer may begin.
 final class UpgradeSchedule {
-
     /// The first step of a schedule that is not in a hurry.
     private static final int RELAXED = 2;
 

@@ -13,7 +13,6 @@ import warren.net.IpAddress;
 /// VXLAN has no counters per peer, so busy and idle peers take turns at one constant rate. A fault
 /// near this node affects all peers, so when one path fails or recovers, all others are tested.
 final class VxlanChecker {
-
     private final PathRequests requests;
 
     private PathTime roundAt;

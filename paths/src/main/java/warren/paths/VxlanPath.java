@@ -18,7 +18,6 @@ import warren.paths.VxlanState.Signal;
 /// which ping the peer's own overlay address and so take the same route as container traffic. Some
 /// hosts drop such pings even when they arrive by WireGuard. Their checks use probes instead.
 final class VxlanPath {
-
     /// An attempt needs this many replies in a row, which a path with heavy loss does not deliver.
     private static final int PROBES = 8;
 

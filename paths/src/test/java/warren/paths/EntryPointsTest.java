@@ -56,7 +56,8 @@ class EntryPointsTest implements EntryPoints.Outbox {
                             List.of(),
                             null,
                             List.of(),
-                            i == 1);
+                            i == 1,
+                            true);
             peers.add(new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO));
         }
         entryPoints.update(peers, List.of(), ZERO);
@@ -170,7 +171,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
 
     private static PeerEndpoints entryPoint(int id, boolean alive) {
         return new PeerEndpoints(
-                new NodeId(0, id), alive, List.of(), List.of(), null, List.of(), true);
+                new NodeId(0, id), alive, List.of(), List.of(), null, List.of(), true, true);
     }
 
     @Test

@@ -63,9 +63,9 @@ class FailedEndpointsTest {
         failed.failed(IPV4, FILTERED, false, at(0));
         for (int start : new int[] {20, 100}) {
             failed.failed(IPV4, FILTERED, true, at(start));
-            failed.filterSeen(IPV4);
+            failed.probesLost(IPV4);
             for (int test = 0; test < 3; test++) {
-                failed.unanswered(IPV4);
+                failed.unanswered(IPV4, true, at(start));
             }
             assertEquals(start == 20, failed.mayTry(IPV6, false, at(start + 15)));
         }
@@ -76,7 +76,7 @@ class FailedEndpointsTest {
         failed.failed(IPV4, FILTERED, false, at(0));
         assertTrue(isShortened(20));
         assertFalse(isShortened(40));
-        failed.filterSeen(IPV4);
+        failed.probesLost(IPV4);
         assertTrue(isShortened(60));
         failed.passed(IPV4);
         assertTrue(isShortened(80));

@@ -34,7 +34,8 @@ class FallbacksTest {
                         List.of(),
                         null,
                         List.of(),
-                        false),
+                        false,
+                        true),
                 List.of(relays));
     }
 

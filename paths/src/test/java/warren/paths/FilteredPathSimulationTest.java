@@ -152,8 +152,7 @@ class FilteredPathSimulationTest {
         install(filter, hub, member);
         pass(30);
         assertEquals(0, assertTrafficFlows(200, member), describe(member));
-        // The third and fourth trials come 435 s and 1035 s after the first failure.
-        assertEquals(2, assertTrafficFlows(900, hub), describe(hub));
+        assertEquals(0, assertTrafficFlows(1200, hub), describe(hub));
         assertEquals(filter.symptom(), filtered.describe(hub).avoided(), describe(hub));
         assertReturnsToDirectPaths(40);
     }
@@ -165,9 +164,35 @@ class FilteredPathSimulationTest {
         pass(random.nextBoolean() ? 0 : 60 + random.nextInt(20));
         install(filter, member);
         pass(30);
-        int trials = assertTrafficFlows(900, member);
-        assertTrue(trials <= 5, describe(member));
+        // An end that has not seen the check fail, or a new NAT mapping, costs one trial.
+        assertTrue(assertTrafficFlows(60, member) <= 1, describe(member));
+        assertEquals(0, assertTrafficFlows(1200, member), describe(member));
         assertReturnsToDirectPaths(40);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theFirstBackoffEndsWithoutATrialWhileTheFilterIsSeen(Filter filter) {
+        cluster(true);
+        pass(60 + random.nextInt(20));
+        install(filter, hub, member);
+        for (int second = 0; !filtered.path(hub).isIndirect(); second++) {
+            assertTrue(second < 30, describe(hub));
+            pass(1);
+        }
+        pass(5);
+
+        assertEquals(0, assertTrafficFlows(60, hub), describe(hub));
+    }
+
+    @Test
+    void aPeerThatNeverAnswersDisguisedProbesIsStillRetried() {
+        cluster(true);
+        hub.ignoreDisguisedProbes();
+        install(Filter.WIREGUARD, hub, member);
+        pass(60);
+
+        assertReturnsToDirectPaths(330);
     }
 
     @Test

@@ -61,7 +61,8 @@ class PeerPathTest {
 
     private PeerEndpoints reach() {
         List<NodeId> named = hidden ? List.of(new NodeId(0, 9)) : List.of();
-        return new PeerEndpoints(new NodeId(0, 1), alive, direct, List.of(), null, named, false);
+        return new PeerEndpoints(
+                new NodeId(0, 1), alive, direct, List.of(), null, named, false, true);
     }
 
     /// Returns how many seconds pass until the endpoint is in use; -1 if it never is.

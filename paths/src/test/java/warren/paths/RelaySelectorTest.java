@@ -43,7 +43,8 @@ class RelaySelectorTest {
 
         List<PeerEndpoints> members =
                 List.of(
-                        new PeerEndpoints(entry, true, List.of(), List.of(), null, List.of(), true),
+                        new PeerEndpoints(
+                                entry, true, List.of(), List.of(), null, List.of(), true, true),
                         Topologies.member(own, List.of(), List.of()),
                         Topologies.member(PEER, List.of(), List.of(entry)));
         RelayEndpoints endpoints = new RelayEndpoints();

@@ -65,6 +65,7 @@ final class SimulatedPaths {
     private boolean gathering;
     private boolean entryPoint;
     private boolean listening;
+    private boolean answersDisguised = true;
     private boolean dropsEchoes;
     private boolean suspects = true;
     private SimulatedGossip gossip;
@@ -237,7 +238,15 @@ final class SimulatedPaths {
         Endpoint outside = behind == null || !behind.advertised() ? null : behind.outside();
         List<Endpoint> direct = outside == null ? List.of(own) : List.of(own, outside);
         PeerEndpoints now =
-                new PeerEndpoints(id, true, direct, List.of(), null, snapshot.relays(), entryPoint);
+                new PeerEndpoints(
+                        id,
+                        true,
+                        direct,
+                        List.of(),
+                        null,
+                        snapshot.relays(),
+                        entryPoint,
+                        answersDisguised);
         reach = reach.equals(now) ? reach : now;
     }
 
@@ -377,6 +386,12 @@ final class SimulatedPaths {
         return List.of(path.kind(), path.current(), state, peer.health().health());
     }
 
+    /// Makes it behave like a release from before disguised probes.
+    void ignoreDisguisedProbes() {
+        answersDisguised = false;
+        announce();
+    }
+
     /// Makes its firewall drop what the tunnel delivers to the host itself.
     void dropEchoes() {
         dropsEchoes = true;
@@ -440,6 +455,9 @@ final class SimulatedPaths {
 
     /// @param at where the probe arrived
     private void asked(SimulatedPaths by, long number, int length, Endpoint from, Endpoint at) {
+        if (DisguisedProbe.hasLength(length) && !answersDisguised) {
+            return;
+        }
         if (isRelay(at)) {
             forwarded.put(by.id, from);
             relayNanos = relayNanos == 0 ? internet.nowNanos() + SECOND : relayNanos;

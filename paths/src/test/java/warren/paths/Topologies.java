@@ -58,7 +58,7 @@ public final class Topologies {
     }
 
     public static PeerEndpoints member(NodeId id, List<Endpoint> direct, List<NodeId> relays) {
-        return new PeerEndpoints(id, true, direct, List.of(), null, relays, false);
+        return new PeerEndpoints(id, true, direct, List.of(), null, relays, false, true);
     }
 
     /// The allowed IPs by which the device's peer is recognised.

@@ -70,7 +70,8 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                             List.of(address),
                             address,
                             List.of(),
-                            false);
+                            false,
+                            true);
             Peer peer = new Peer(topology, endpoints, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
             peer.update(topology, endpoints, ZERO, ZERO);
             peers.add(peer);

@@ -104,7 +104,8 @@ class KeyChangeTest {
                                     List.of(),
                                     vxlan,
                                     peer.paths.snapshot().relays(),
-                                    false));
+                                    false,
+                                    true));
                     states.add(state(peer));
                 }
             }
