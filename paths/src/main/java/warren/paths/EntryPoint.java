@@ -19,6 +19,7 @@ final class EntryPoint {
     private final Peer peer;
     private final EntryPoints.Outbox outbox;
     private final EntryTests tests;
+    private final RelayObstacles obstacles;
 
     /// Only [#apply] changes the state.
     private EntryState state = new EntryState.Idle();
@@ -37,7 +38,8 @@ final class EntryPoint {
     /// look dead while it is down, but they test it too.
     private int livePeers;
 
-    EntryPoint(Peer peer, EntryPoints.Outbox outbox, PathTime now) {
+    EntryPoint(Peer peer, EntryPoints.Outbox outbox, Relays relays, PathTime now) {
+        this.obstacles = new RelayObstacles(peer, outbox, relays, now);
         this.peer = peer;
         this.outbox = outbox;
         this.tests = new EntryTests(now);
@@ -46,13 +48,11 @@ final class EntryPoint {
         this.keptUntil = now;
     }
 
-    /// A spare that replaces a silent entry point, and so needs a connection at once.
-    static EntryPoint ofSpare(Peer peer, EntryPoints.Outbox outbox, int livePeers, PathTime now) {
-        EntryPoint entry = new EntryPoint(peer, outbox, now);
-        entry.unanswered = SILENT + 1;
-        entry.keptUntil = now.plus(Timings.SPARE_TURN);
-        entry.livePeers = livePeers;
-        return entry;
+    /// Treats this entry point as a spare that replaces a silent one, and so needs a connection.
+    void startTurn(int testers, PathTime now) {
+        unanswered = SILENT + 1;
+        keptUntil = now.plus(Timings.SPARE_TURN);
+        livePeers = testers;
     }
 
     private void apply(EntryState.Event event, PathTime now) {
@@ -89,7 +89,10 @@ final class EntryPoint {
     /// Whether the tunnel to the entry point should use the connection. That is also better than a
     /// path through another entry point.
     boolean needsConnection() {
-        return isSilent() || peer.path().kind() == PathKind.WEBSOCKET_RELAY || neededAsRelay;
+        return isSilent()
+                || peer.path().kind() == PathKind.WEBSOCKET_RELAY
+                || neededAsRelay
+                || obstacles.areHandshakesFiltered();
     }
 
     private Endpoint loopback() {
@@ -99,12 +102,23 @@ final class EntryPoint {
     /// Notes a probe reply from this endpoint.
     void answered(Endpoint at, PathTime now) {
         if (needsConnection() && at.equals(loopback())) {
+            Endpoint left = peer.path().current();
+            if (left != null && obstacles.areHandshakesFiltered()) {
+                peer.path().leftFailing(left, TunnelHealth.FILTERED, now);
+            }
             peer.path().fallBackTo(at, "the entry point answers over WebSocket", now);
         }
         // A reply from an endpoint that has failed its check proves nothing.
         if (!peer.path().failed().contains(at)) {
             unanswered = 0;
             probing = false;
+        }
+    }
+
+    /// Notes that the entry point's relay has answered a registration at this endpoint.
+    void registered(Endpoint at) {
+        if (Loopback.role(at) == null) {
+            obstacles.portAnswered();
         }
     }
 
@@ -121,13 +135,17 @@ final class EntryPoint {
     /// @param watched whether some peer has just stopped answering
     void run(Collection<Peer> peers, int alive, boolean watched, PathTime now) {
         neededAsRelay = peer.path().kind() == PathKind.RELAY && hasUnreachableClient(peers);
+        obstacles.run(
+                peers.stream().anyMatch(it -> it.summary().cutOff() && !it.equals(peer)), now);
         // The connection takes seconds, so it is prepared while the check runs to its end.
-        boolean needed = needsConnection() || peer.health().isFailingCheck();
+        boolean needed =
+                needsConnection() || obstacles.isPortClosed() || peer.health().isFailingCheck();
         if (isUsed(peers)) {
             apply(EntryState.Event.USED, now);
         } else {
             apply(needed ? EntryState.Event.NEEDED : EntryState.Event.UNNEEDED, now);
         }
+        peer.setRelayOverWebSocket(obstacles.isPortClosed() && isConnected());
 
         boolean works = unanswered == 0 && !peer.isFailing();
         livePeers = works ? alive : Math.clamp(livePeers, alive, peers.size());
@@ -177,7 +195,7 @@ final class EntryPoint {
     }
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.
-    PathTime dueAt(PathTime otherwise) {
-        return probing ? PathTime.earlier(otherwise, probeAt) : otherwise;
+    PathTime dueAt(PathTime otherwise, PathTime now) {
+        return obstacles.dueAt(probing ? PathTime.earlier(otherwise, probeAt) : otherwise, now);
     }
 }

@@ -21,7 +21,13 @@ final class EntryPoints {
         /// Probes the entry point at an endpoint.
         void probe(Peer entryPoint, Endpoint to);
 
-        /// Probes it through the tunnel.
+        /// Sends a probe of this length, whose reply only the handler gets.
+        void probe(Peer entryPoint, Endpoint to, int length, PathRequests.ProbeHandler handler);
+
+        /// Registers with the entry point's relay. A reply leads to [#registered].
+        void register(Peer entryPoint, Endpoint relay);
+
+        /// Probes the entry point through the tunnel.
         void call(Peer entryPoint);
 
         /// See [PathEvent.TestDue]. Success leads to [#passed].
@@ -29,6 +35,7 @@ final class EntryPoints {
     }
 
     private final Outbox outbox;
+    private final Relays relays;
     private final SpareEntryPoints spares;
     private final Map<NodeId, EntryPoint> entries = new TreeMap<>();
     private WebSocketNeeds needs = new WebSocketNeeds(Set.of(), Set.of());
@@ -38,31 +45,44 @@ final class EntryPoints {
     private int failing;
     private PathTime alertUntil;
 
-    EntryPoints(Outbox outbox, PathTime now) {
+    EntryPoints(Outbox outbox, Relays relays, PathTime now) {
+        this.relays = relays;
         this.outbox = outbox;
         this.spares = new SpareEntryPoints(outbox, now);
         this.alertUntil = now;
     }
 
     /// @param peers in the order of their IDs
-    /// @param relays those in this node's record. After a restart, they tell which entry points
+    /// @param announced the relays in this node's record. After a restart, they tell which entry
+    /// points
     ///     worked last
-    void update(Collection<Peer> peers, List<NodeId> relays, PathTime now) {
-        ownRelays = relays;
+    void update(Collection<Peer> peers, List<NodeId> announced, PathTime now) {
+        ownRelays = announced;
         livePeers = (int) peers.stream().filter(it -> it.endpoints().alive()).count();
         List<Peer> ranked =
                 peers.stream()
                         .filter(it -> it.endpoints().entryPoint())
                         .sorted(
                                 Comparator.comparing((Peer it) -> !it.endpoints().alive())
-                                        .thenComparing(it -> !relays.contains(it.id()))
+                                        .thenComparing(it -> !announced.contains(it.id()))
                                         .thenComparing(it -> !entries.containsKey(it.id())))
                         .toList();
         List<Peer> chosen = ranked.subList(0, Math.min(MAX, ranked.size()));
         spares.update(ranked.subList(chosen.size(), ranked.size()), now);
-        entries.values().removeIf(it -> !chosen.contains(it.peer()));
+        for (EntryPoint entry : List.copyOf(entries.values())) {
+            if (!chosen.contains(entry.peer())) {
+                remove(entry);
+            }
+        }
         chosen.forEach(
-                it -> entries.computeIfAbsent(it.id(), _ -> new EntryPoint(it, outbox, now)));
+                it ->
+                        entries.computeIfAbsent(
+                                it.id(), _ -> new EntryPoint(it, outbox, relays, now)));
+    }
+
+    private void remove(EntryPoint entry) {
+        entries.remove(entry.peer().id());
+        entry.peer().setRelayOverWebSocket(false);
     }
 
     /// As of the last [#run].
@@ -88,6 +108,14 @@ final class EntryPoints {
         EntryPoint entry = entries.get(peer.id());
         if (entry != null) {
             entry.answered(at, now);
+        }
+    }
+
+    /// Notes that any relay has answered a registration at this endpoint.
+    void registered(NodeId relay, Endpoint at) {
+        EntryPoint entry = entries.get(relay);
+        if (entry != null) {
+            entry.registered(at);
         }
     }
 
@@ -140,8 +168,10 @@ final class EntryPoints {
             boolean kept = ownRelays.contains(entry.peer().id()) || !entry.mayBeReplaced(now);
             Peer found = kept ? null : spares.exchange(entry.peer(), now);
             if (found != null) {
-                entries.remove(entry.peer().id());
-                entries.put(found.id(), EntryPoint.ofSpare(found, outbox, testers, now));
+                remove(entry);
+                EntryPoint next = new EntryPoint(found, outbox, relays, now);
+                next.startTurn(testers, now);
+                entries.put(found.id(), next);
             }
         }
     }
@@ -160,10 +190,10 @@ final class EntryPoints {
     }
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.
-    PathTime dueAt(PathTime otherwise) {
+    PathTime dueAt(PathTime otherwise, PathTime now) {
         PathTime due = searching ? PathTime.earlier(otherwise, spares.dueAt()) : otherwise;
         for (EntryPoint entry : entries.values()) {
-            due = entry.dueAt(due);
+            due = entry.dueAt(due, now);
         }
         return due;
     }

@@ -61,7 +61,7 @@ final class PathFinder {
 
     PathFinder(Outbox outbox, EchoOutbox echoes, Consumer<PathEvent> events, PathTime now) {
         this.events = events;
-        this.entryPoints = new EntryPoints(new EntryOutbox(), now);
+        this.entryPoints = new EntryPoints(new EntryOutbox(), relays, now);
         this.requests = new PathRequests(outbox, echoes);
         this.checker = new TunnelChecker(requests, entryPoints::requestChecks, now);
         this.vxlanChecker = new VxlanChecker(requests, now);
@@ -327,6 +327,7 @@ final class PathFinder {
                 Probe.LENGTH,
                 (reply, now) -> {
                     relays.answered(relay.id(), now);
+                    entryPoints.registered(relay.id(), at);
                     Endpoint tunnel = relay.path().current();
                     boolean moved = relay.registered(Objects.requireNonNull(reply.seen()));
                     if (moved && tunnel != null && relay.summary().isDirect()) {
@@ -343,7 +344,7 @@ final class PathFinder {
             next = PathTime.earlier(next, peer.path().dueAt(now));
         }
         next = filterWatch.dueAt(vxlanChecker.dueAt(next));
-        return checker.dueAt(entryPoints.dueAt(next));
+        return checker.dueAt(entryPoints.dueAt(next, now));
     }
 
     /// Updates all summaries, and returns whether one has changed.
@@ -390,13 +391,24 @@ final class PathFinder {
         boolean advertised =
                 !selector.announced().isEmpty() || now.since(startedAt) >= Timings.FIRST_ENDPOINT;
         LocalNat nat = LocalNat.of(seen, denied, advertised);
-        return new PathSnapshot(paths, selector.announced(), nat);
+        return new PathSnapshot(paths, selector.announced(), nat, selector.closedPorts());
     }
 
     private final class EntryOutbox implements EntryPoints.Outbox {
         @Override
         public void probe(Peer entryPoint, Endpoint to) {
             reach(entryPoint, to, 0);
+        }
+
+        @Override
+        public void probe(
+                Peer entryPoint, Endpoint to, int length, PathRequests.ProbeHandler handler) {
+            requests.probe(entryPoint, to, length, handler);
+        }
+
+        @Override
+        public void register(Peer entryPoint, Endpoint relay) {
+            PathFinder.this.register(entryPoint, relay);
         }
 
         @Override

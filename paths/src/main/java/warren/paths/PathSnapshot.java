@@ -13,12 +13,19 @@ import warren.net.IpAddress;
 ///
 /// @param relays for this node's record; empty if it needs none
 /// @param nat between this node and others; null if there is none
-public record PathSnapshot(Map<NodeId, Path> paths, List<NodeId> relays, @Nullable LocalNat nat) {
-    public static final PathSnapshot NONE = new PathSnapshot(Map.of(), List.of(), null);
+/// @param closedRelayPorts the entry points whose relays answer only over WebSocket, although their
+///     tunnels answer over UDP
+public record PathSnapshot(
+        Map<NodeId, Path> paths,
+        List<NodeId> relays,
+        @Nullable LocalNat nat,
+        Set<NodeId> closedRelayPorts) {
+    public static final PathSnapshot NONE = new PathSnapshot(Map.of(), List.of(), null, Set.of());
 
     public PathSnapshot {
         paths = Map.copyOf(paths);
         relays = List.copyOf(relays);
+        closedRelayPorts = Set.copyOf(closedRelayPorts);
     }
 
     /// The path to one peer.

@@ -39,6 +39,7 @@ final class Peer {
             int usefulSize,
             @Nullable IpAddress vxlan,
             boolean vxlanBlocked,
+            boolean relayOverWebSocket,
             TunnelHealth health,
             @Nullable TunnelHealth avoided) {
         boolean isDirect() {
@@ -63,6 +64,7 @@ final class Peer {
                     && usefulSize == it.usefulSize
                     && Objects.equals(vxlan, it.vxlan)
                     && vxlanBlocked == it.vxlanBlocked
+                    && relayOverWebSocket == it.relayOverWebSocket
                     && health == it.health
                     && avoided == it.avoided;
         }
@@ -102,11 +104,13 @@ final class Peer {
                     TunnelCheck.USEFUL_SIZE,
                     null,
                     false,
+                    false,
                     TunnelHealth.PRESUMED,
                     null);
     private @Nullable Endpoint seenByRelay;
     private @Nullable ProbeSession session;
     private @Nullable VxlanPath vxlan;
+    private boolean relayOverWebSocket;
     private boolean narrowRelay;
     private @Nullable IpAddress lookedUp;
     private boolean lookedUpIsNear;
@@ -173,6 +177,16 @@ final class Peer {
     /// Undoes [#narrowRelay].
     void widenRelay() {
         narrowRelay = false;
+    }
+
+    /// Whether this node registers with the peer's relay over WebSocket, although the tunnel to the
+    /// peer uses UDP. See [RelayObstacles].
+    boolean isRelayOverWebSocket() {
+        return relayOverWebSocket;
+    }
+
+    void setRelayOverWebSocket(boolean overWebSocket) {
+        relayOverWebSocket = overWebSocket;
     }
 
     PeerEndpoints endpoints() {
@@ -323,6 +337,7 @@ final class Peer {
                         usefulSize(),
                         vxlan != null && vxlan.isOpen() ? vxlan.address() : null,
                         vxlan != null && vxlan.isBlocked(now),
+                        relayOverWebSocket,
                         health.health(),
                         path.failed().confirmed(now));
         if (next.equals(summary)) {

@@ -18,12 +18,16 @@ final class RelayEndpoints {
     private final Map<Endpoint, NodeId> confirmed = new HashMap<>();
 
     /// The endpoint of the relay of a member that is reached at `tunnel`.
+    static Endpoint of(Endpoint tunnel) {
+        return PathKind.ofLoopback(tunnel) == PathKind.WEBSOCKET
+                ? Loopback.relayOf(tunnel)
+                : Endpoint.of(tunnel.address(), FixedPorts.RELAY);
+    }
+
+    /// Notes that a member is reached at `tunnel`, and returns the endpoint of its relay.
     @CanIgnoreReturnValue
     Endpoint add(NodeId member, Endpoint tunnel, boolean alive) {
-        Endpoint relay =
-                PathKind.ofLoopback(tunnel) == PathKind.WEBSOCKET
-                        ? Loopback.relayOf(tunnel)
-                        : Endpoint.of(tunnel.address(), FixedPorts.RELAY);
+        Endpoint relay = of(tunnel);
         if (!relay.equals(tunnel.withoutSource())) { // or the member is itself behind that relay
             if (alive) {
                 members.put(relay, member);

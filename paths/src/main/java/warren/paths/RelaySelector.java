@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
+import warren.net.port.Loopback;
 import warren.paths.Peer.Summary;
 
 /// Selects the relays that this node registers with, announces and uses for each peer.
@@ -44,6 +45,16 @@ final class RelaySelector {
     /// The relays to announce in this node's record.
     List<NodeId> announced() {
         return announced;
+    }
+
+    /// The entry points whose relays answer over WebSocket, but not at their UDP port.
+    Set<NodeId> closedPorts() {
+        return usable.keySet().stream()
+                .filter(
+                        it ->
+                                peers.get(it) instanceof Peer peer
+                                        && peer.summary().relayOverWebSocket())
+                .collect(Collectors.toSet());
     }
 
     /// Adopts the relays in this node's record while none are selected. After a withdrawal, the
@@ -110,15 +121,20 @@ final class RelaySelector {
         wanted.addAll(entryPoints);
         wanted.retainAll(peers.keySet());
         Map<NodeId, Endpoint> at = new HashMap<>();
+        Set<NodeId> overWebSocket = new HashSet<>(entryPoints);
         for (NodeId each : wanted) {
             Peer peer = Objects.requireNonNull(peers.get(each));
             Summary relay = peer.summary();
             if (relay.isDirect() && relay.kind() != PathKind.WEBSOCKET_CLIENT) {
                 Endpoint tunnel = Objects.requireNonNull(relay.at());
+                if (relay.relayOverWebSocket()) {
+                    tunnel = Loopback.Role.TUNNEL.endpoint(each.low());
+                    overWebSocket.add(each);
+                }
                 at.put(each, endpoints.add(each, tunnel, peer.endpoints().alive()));
             }
         }
-        relays.want(wanted, at, entryPoints, now);
+        relays.want(wanted, at, overWebSocket, now);
         // Without UDP, a relay on the same LAN still replies, but reaches nobody else.
         Collection<NodeId> allowed = entryPoints.isEmpty() ? peers.keySet() : candidates;
         announced =

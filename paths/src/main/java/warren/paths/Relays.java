@@ -147,6 +147,12 @@ final class Relays {
         return entry != null && entry.registered && entry.unanswered <= TRIES;
     }
 
+    /// Whether this node tries to register with the relay, and gets no reply.
+    boolean isSilent(NodeId relay) {
+        Entry entry = entries.get(relay);
+        return entry != null && entry.unanswered > TRIES;
+    }
+
     /// The endpoints of the usable relays.
     Map<NodeId, Endpoint> usable() {
         return entries.entrySet().stream()

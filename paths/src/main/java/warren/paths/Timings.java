@@ -155,6 +155,9 @@ final class Timings {
     /// other peers depend on it.
     static final long UDP_RETRY = 20 * SECOND;
 
+    /// How often a relay's closed UDP port is tried again.
+    static final long RELAY_PORT_RETRY = 5 * SECOND;
+
     /// How long an unused WebSocket connection stays open.
     static final long CONNECTION_LINGER = 30 * SECOND;
 

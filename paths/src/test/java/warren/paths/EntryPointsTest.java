@@ -21,7 +21,7 @@ import warren.net.IpAddress;
 class EntryPointsTest implements EntryPoints.Outbox {
     private static final NodeId ENTRY = new NodeId(0, 1);
 
-    private final EntryPoints entryPoints = new EntryPoints(this, ZERO);
+    private final EntryPoints entryPoints = new EntryPoints(this, new Relays(), ZERO);
     private final List<Peer> peers = new ArrayList<>();
     private final Set<NodeId> tested = new HashSet<>();
     private long nowNanos;
@@ -32,6 +32,13 @@ class EntryPointsTest implements EntryPoints.Outbox {
 
     @Override
     public void probe(Peer entryPoint, Endpoint to) {}
+
+    @Override
+    public void probe(
+            Peer entryPoint, Endpoint to, int length, PathRequests.ProbeHandler handler) {}
+
+    @Override
+    public void register(Peer entryPoint, Endpoint relay) {}
 
     @Override
     public void call(Peer entryPoint) {}

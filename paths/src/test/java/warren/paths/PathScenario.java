@@ -31,7 +31,8 @@ final class PathScenario {
         DROP_WIREGUARD,
         DROP_HANDSHAKES,
         DROP_LARGE,
-        HEAVY_LOSS
+        HEAVY_LOSS,
+        DROP_RELAY_PORT
     }
 
     enum Direction {
@@ -65,7 +66,6 @@ final class PathScenario {
     private final Map<Pair, Object> paths = new HashMap<>();
     private final Map<Pair, List<Object>> kinds = new HashMap<>();
     private final StringBuilder journal = new StringBuilder();
-    private SimulatedPaths rebooted;
     private String step = "start";
 
     PathScenario(long seed, Fault firstFault) {
@@ -76,6 +76,13 @@ final class PathScenario {
                                 .nextLong());
         internet = new SimulatedInternet(random);
         internet.filter(this::drops);
+        internet.closeRelayPort(
+                (from, to) ->
+                        filters.stream()
+                                .anyMatch(
+                                        it ->
+                                                it.fault == Fault.DROP_RELAY_PORT
+                                                        && it.matches(from, to)));
         note("seed " + seed);
     }
 
@@ -88,7 +95,6 @@ final class PathScenario {
     }
 
     private void episode(Fault fault) {
-        rebooted = null;
         SimulatedPaths node = pick(internet.nodes());
         SimulatedPaths peer = pick(internet.nodes());
         Filter filter =
@@ -102,7 +108,7 @@ final class PathScenario {
         note("inject " + filter);
         if (chance(30)) {
             internet.pass(SECOND / 10); // no packet from before the filter outlasts a reboot
-            rebooted = pick(internet.nodes());
+            SimulatedPaths rebooted = pick(internet.nodes());
             step = "reboot";
             note("reboot " + rebooted);
             rebooted.reboot();
@@ -178,6 +184,7 @@ final class PathScenario {
                                     || size == WireGuardModel.RESPONSE_SIZE);
             case DROP_LARGE -> size > 540;
             case HEAVY_LOSS -> chance(70);
+            case DROP_RELAY_PORT -> false;
         };
     }
 
@@ -192,17 +199,13 @@ final class PathScenario {
     private boolean connects(SimulatedPaths client, SimulatedPaths server) {
         return client != server
                 && server.nat() == SimulatedNat.NONE
-                && (faultsBetween(client, server).isEmpty() || entryPoints.contains(server));
+                && (faultsBetween(client, server).stream().allMatch(Fault.DROP_RELAY_PORT::equals)
+                        || entryPoints.contains(server));
     }
 
-    /// A session outlives a filter that drops only handshakes; see the exceptions in
-    /// `systemtest/explore.md`.
     private boolean reachesRelay(SimulatedPaths client, SimulatedPaths relay) {
-        boolean keepsUdp =
-                faultsBetween(client, relay).equals(List.of(Fault.DROP_HANDSHAKES))
-                        && rebooted != client
-                        && rebooted != relay;
-        return connects(client, relay) && !keepsUdp;
+        return connects(client, relay)
+                && (faultsBetween(client, relay).isEmpty() || entryPoints.contains(relay));
     }
 
     private List<Fault> faultsBetween(SimulatedPaths one, SimulatedPaths other) {

@@ -14,6 +14,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
+import warren.net.port.FixedPorts;
 
 /// Carries datagrams between NATs, on virtual time. Confined to one thread.
 final class SimulatedInternet {
@@ -48,6 +49,7 @@ final class SimulatedInternet {
 
     private Filter filter = (_, _, _, _) -> false;
 
+    private BiPredicate<IpAddress, IpAddress> closedRelayPort = (_, _) -> false;
     private boolean seesThroughDisguises;
 
     SimulatedInternet() {
@@ -74,6 +76,11 @@ final class SimulatedInternet {
 
     void filter(Filter next) {
         filter = next;
+    }
+
+    /// Drops the datagrams from or to a relay's port, for these sources and destinations.
+    void closeRelayPort(BiPredicate<IpAddress, IpAddress> between) {
+        closedRelayPort = between;
     }
 
     List<SimulatedPaths> nodes() {
@@ -167,7 +174,8 @@ final class SimulatedInternet {
     /// @param receive what the node at `to` does, if its NAT lets the datagram in
     private void send(Endpoint from, Endpoint to, Consumer<SimulatedPaths> receive) {
         SimulatedPaths node = byAddress.get(to.address());
-        if (node != null) {
+        boolean relayed = from.port() == FixedPorts.RELAY || to.port() == FixedPorts.RELAY;
+        if (node != null && !(relayed && closedRelayPort.test(from.address(), to.address()))) {
             at(
                     nowNanos + DELAY_NANOS,
                     () -> {

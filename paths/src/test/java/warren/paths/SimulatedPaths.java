@@ -136,6 +136,10 @@ final class SimulatedPaths {
         return finder.webSockets() == null ? Set.of() : finder.webSockets().connected();
     }
 
+    Set<NodeId> closedRelayPorts() {
+        return snapshot.closedRelayPorts();
+    }
+
     Set<NodeId> missed() {
         return finder.webSockets().missed();
     }

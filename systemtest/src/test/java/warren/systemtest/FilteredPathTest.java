@@ -54,6 +54,30 @@ final class FilteredPathTest {
     }
 
     @Test
+    void aClosedRelayPortIsAvoidedAndNamed() {
+        entry.machine()
+                .sh(
+                        "nft 'table inet own { chain own { type filter hook prerouting priority -400;"
+                                + " iifname eth0 udp dport 51822 drop; }; }'");
+        filtered.configure("transport = websocket");
+        start();
+
+        awaitWebSocket();
+        Paths.await(member, "entry", "direct");
+        member.await(
+                "status names the port",
+                agent ->
+                        agent.status()
+                                .problems()
+                                .toString()
+                                .contains("the relay of entry does not answer on UDP 51822"));
+
+        entry.machine().sh("nft delete table inet own");
+        Paths.await(member, "filtered", "relayed by entry");
+        member.await("no problems", agent -> agent.status().problems().isEmpty());
+    }
+
+    @Test
     void theTransportSettingForcesWebSocket() {
         filtered.configure("transport = websocket");
         start();

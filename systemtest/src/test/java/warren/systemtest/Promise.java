@@ -44,7 +44,7 @@ enum Promise {
     CONTAINER_GONE("networking.md", "Within [a minute], the agent detaches the container"),
     CONTAINER_DOWN_REPORTED("networking.md", "reports `container-down` within [30 s]"),
     HANDSHAKES_OLD_SESSION("explore.md", "[30 s] from the end of the session"),
-    HANDSHAKES_NEW_SESSION("explore.md", "a new session through an entry point's relay | [180 s]"),
+    HANDSHAKES_NEW_SESSION(TUNNEL_FROZEN),
     DEAD_MEMBERS_ALL_REBOOTED(CRASH_REBOOTED),
     DEAD_MEMBERS_NAT_REBOOTED(CRASH_REBOOTED),
     DEAD_MEMBERS_WEBSOCKET_REBOOTED(CRASH_REBOOTED),

@@ -168,6 +168,7 @@ final class DataPlane implements Feature {
         registry.addFindings(Check.FIREWALL, core.filter()::problems);
         registry.addFindings(Check.PATHS, paths::problems);
         registry.addFindings(Check.PATHS, () -> PathFaults.detours(map.get()));
+        registry.addFindings(Check.PATHS, () -> PathFaults.closedRelayPorts(map.get()));
         registry.addFindings(Check.PATHS, () -> PathFaults.departedRelays(map.get()));
         webSockets.register(registry);
         if (core.config().services().forcesWebSocket()) {

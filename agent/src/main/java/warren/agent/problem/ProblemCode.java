@@ -78,6 +78,7 @@ public enum ProblemCode {
     CLOCK_SKEW(Impact.OTHER),
     ENDPOINT_UNRESOLVED(Impact.OTHER),
     FILTER_FORCES_RELAY(Impact.ADVISORY),
+    RELAY_PORT_CLOSED(Impact.ADVISORY),
     MTU_BLACK_HOLE(Impact.OTHER),
     MTU_TOO_SMALL(Impact.OTHER),
     NO_RELAY(Impact.OTHER),

@@ -235,7 +235,7 @@ class NetworkMapPropertyTest {
                             TunnelHealth.PRESUMED,
                             null));
         }
-        return new PathSnapshot(paths, List.of(), null);
+        return new PathSnapshot(paths, List.of(), null, Set.of());
     }
 
     private static Member member(NodeRecord record, MemberState state) {

@@ -89,7 +89,7 @@ class NameTableTest {
                 NetworkMap.of(
                         TestNodes.DESCRIPTOR,
                         new MembersView(node(1), List.of(member)),
-                        new PathSnapshot(Map.of(peer.id(), path), List.of(), null),
+                        new PathSnapshot(Map.of(peer.id(), path), List.of(), null, Set.of()),
                         LocalState.NONE);
         IpAddress local = IpAddress.parse("10.100.1.1");
         NameTable table = new NameTable(map);

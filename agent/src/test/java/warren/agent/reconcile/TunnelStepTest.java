@@ -252,7 +252,8 @@ class TunnelStepTest {
                         false,
                         TunnelHealth.PRESUMED,
                         null);
-        PathSnapshot paths = new PathSnapshot(Map.of(peer.id(), throughNat), List.of(), null);
+        PathSnapshot paths =
+                new PathSnapshot(Map.of(peer.id(), throughNat), List.of(), null, Set.of());
         NetworkMap map = NetworkMap.of(DESCRIPTOR, map(peer).view(), paths, LocalState.NONE);
 
         DesiredPeer desired =

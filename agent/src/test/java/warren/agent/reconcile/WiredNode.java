@@ -164,7 +164,8 @@ final class WiredNode implements AutoCloseable {
                                                         new SelectedPath.Direct(List.of(), 1250),
                                                         null)),
                                 List.of(),
-                                null));
+                                null,
+                                Set.of()));
         run(this::createLinks);
         outside.run(this::openSockets);
         run(this::startAgent);

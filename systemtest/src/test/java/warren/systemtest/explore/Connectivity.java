@@ -18,7 +18,7 @@ record Connectivity(World world, Set<Exemption> granted) {
                     Exemption.CONTAINER_DAMAGED,
                     Exemption.AGENT_STOPPED,
                     Exemption.NAT_WITHOUT_RELAY,
-                    Exemption.RELAY_PORT_CLOSED,
+                    Exemption.OLDER_RELAY_PORT,
                     Exemption.DEVICE_FILTERED,
                     Exemption.OLDER_FROZEN,
                     Exemption.OLDER_MISLED);
@@ -65,7 +65,7 @@ record Connectivity(World world, Set<Exemption> granted) {
     /// Whether a flow's only path opens when a session with an entry point ends.
     boolean awaitsRelaySession(Flow flow) {
         return supports(flow)
-                && !granting(it -> it == Exemption.RELAY_SESSION || granted.contains(it))
+                && !granting(it -> it == Exemption.OLDER_RELAY_SESSION || granted.contains(it))
                         .supports(flow);
     }
 
@@ -181,15 +181,18 @@ record Connectivity(World world, Set<Exemption> granted) {
                 && reachesRelay(other, relay);
     }
 
-    /// A node uses WebSocket only towards an entry point that it cannot reach by UDP. Behind a
-    /// filter that drops only handshakes, the node keeps using UDP until that session ends.
+    /// A node of an earlier release uses WebSocket only towards an entry point that it cannot reach
+    /// by UDP. Behind a filter that drops only handshakes, it keeps using UDP until that session
+    /// ends. So does any node if the entry point does not answer disguised probes.
     private boolean reachesRelay(Node client, Node relay) {
+        boolean earlier = !client.release().equals(Release.CURRENT);
         if (udp(client, relay, Service.TUNNEL)) {
-            return udp(client, relay, Service.RELAY)
-                    || (!granted.contains(Exemption.RELAY_PORT_CLOSED) && webSocket(client, relay));
+            boolean excused = earlier && granted.contains(Exemption.OLDER_RELAY_PORT);
+            return udp(client, relay, Service.RELAY) || (!excused && webSocket(client, relay));
         }
         boolean keepsSession =
-                granted.contains(Exemption.RELAY_SESSION)
+                granted.contains(Exemption.OLDER_RELAY_SESSION)
+                        && (earlier || !relay.release().meetsAllRules())
                         && !endsSessions(client)
                         && !endsSessions(relay)
                         && udp(client, relay, Service.SESSION);

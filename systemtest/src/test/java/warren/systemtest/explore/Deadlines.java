@@ -38,7 +38,7 @@ record Deadlines(World world, int slack) {
             found.add(Exemption.CONTAINER_SCAN);
         }
         if (new Connectivity(world).awaitsRelaySession(flow)) {
-            found.add(Exemption.RELAY_SESSION);
+            found.add(Exemption.OLDER_RELAY_SESSION);
         } else if (horizon(flow) > 0) {
             found.add(Exemption.SESSION_LASTS);
         }
@@ -72,7 +72,7 @@ record Deadlines(World world, int slack) {
     private static int limit(Exemption exemption) {
         return switch (exemption) {
             case OLDER_ROTATION -> SESSION_LIFETIME + STANDARD;
-            case RELAY_SESSION -> SESSION_LIFETIME;
+            case OLDER_RELAY_SESSION -> SESSION_LIFETIME;
             case CONTAINER_SCAN -> CONTAINER_SCAN + STANDARD;
             default -> STANDARD;
         };

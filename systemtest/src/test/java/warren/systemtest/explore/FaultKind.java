@@ -7,7 +7,7 @@ import java.util.List;
 enum FaultKind {
     DROP_UDP(Group.FILTER, "udp-blocked vxlan-blocked"),
     DROP_TUNNEL_PORT(Group.FILTER, "udp-blocked vxlan-blocked"),
-    DROP_RELAY_PORT(Group.FILTER, "udp-blocked no-relay"),
+    DROP_RELAY_PORT(Group.FILTER, "udp-blocked no-relay relay-port-closed"),
     DROP_VXLAN_PORT(Group.FILTER, "vxlan-blocked"),
     DROP_DEVICE_PORT(Group.FILTER, "device-unreachable"),
     DROP_JOIN_PORT(Group.FILTER, "join-port-blocked"),

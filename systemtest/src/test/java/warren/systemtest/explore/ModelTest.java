@@ -55,9 +55,11 @@ final class ModelTest {
     }
 
     @Test
-    void aSessionWithTheEntryPointDelaysTheWayAroundAHandshakeFilter() {
+    void onlyAnEarlierReleaseWaitsForItsSessionBehindAHandshakeFilter() {
         String filter = "inject birch drop-handshakes";
-        World world = Worlds.cluster(ENTRY, "public", "https-only", filter);
+        assertEquals(30, limit(Worlds.cluster(ENTRY, "public", "https-only", filter), "b", "c"));
+
+        World world = Worlds.cluster(ENTRY, "public release=542508b9", "https-only", filter);
         assertTrue(new Connectivity(world).connects("birch", "cedar"));
         assertEquals(180, limit(world, "b", "c"));
         assertEquals(30, limit(world, "a", "b"));

@@ -111,6 +111,26 @@ public final class PathFaults {
                                 + " open");
     }
 
+    /// One finding for each entry point whose relay this node reaches only over WebSocket.
+    public static List<Diagnosis> closedRelayPorts(NetworkMap map) {
+        return map.paths().closedRelayPorts().stream()
+                .map(map::name)
+                .sorted()
+                .map(PathFaults::closedRelayPort)
+                .toList();
+    }
+
+    static Diagnosis closedRelayPort(String entryPoint) {
+        return ProblemCode.RELAY_PORT_CLOSED
+                .of(
+                        "the relay of %s does not answer on UDP %d"
+                                .formatted(entryPoint, RelayOptions.PORT))
+                .because("relayed traffic uses WebSocket instead, which is slower")
+                .fix(
+                        "open UDP %d between this node and %s"
+                                .formatted(RelayOptions.PORT, entryPoint));
+    }
+
     /// One finding for each kind of fault that keeps peers on a relay or on WebSocket.
     public static List<Diagnosis> detours(NetworkMap map) {
         return grouped(

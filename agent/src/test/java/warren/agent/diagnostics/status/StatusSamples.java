@@ -86,6 +86,7 @@ public final class StatusSamples {
                 PathFaults.noEntryPoint(),
                 PathFaults.departedRelay("203.0.113.3", peers),
                 PathFaults.detour(TunnelHealth.FILTERED, peers, true),
+                PathFaults.closedRelayPort("web-1"),
                 new RouteLookup("10.100.0.3", "eth0", "warren0").finding(),
                 TrustMismatches.unusedAddress(IpAddress.parse("10.0.0.1")),
                 TrustMismatches.overlayTrusted(IpAddress.parse("10.100.0.1")),

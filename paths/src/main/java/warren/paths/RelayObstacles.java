@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.paths;
+
+import warren.cluster.probe.Probe;
+import warren.net.Endpoint;
+
+/// Finds out whether this node cannot use an entry point's relay over UDP, although the tunnel to
+/// the entry point works. It looks only while some member is unreachable.
+///
+/// | Obstacle | Sign | Way around |
+/// |---|---|---|
+/// | The relay's port is closed | Registrations go unanswered | Register over WebSocket |
+/// | Handshakes are filtered | Probes that resemble them are lost | Move the tunnel to WebSocket |
+///
+/// Behind a filter on handshakes, the tunnel works only until its session expires. Moving it early
+/// lets new sessions through the relay, and spares the tunnel the later outage.
+final class RelayObstacles {
+    /// This many tests in a row must lose all their handshake probes, so that loss at random is not
+    /// taken for a filter.
+    private static final int TESTS = 3;
+
+    private static final int HANDSHAKE_PROBES = 3;
+
+    private final Peer peer;
+    private final EntryPoints.Outbox outbox;
+    private final Relays relays;
+
+    private boolean portClosed;
+    private PathTime portRetryAt;
+
+    /// The tests in a row in which only the plain probe was answered.
+    private int filteredTests;
+
+    private PathTime testAt;
+
+    RelayObstacles(Peer peer, EntryPoints.Outbox outbox, Relays relays, PathTime now) {
+        this.peer = peer;
+        this.outbox = outbox;
+        this.relays = relays;
+        this.portRetryAt = now;
+        this.testAt = now;
+    }
+
+    boolean isPortClosed() {
+        return portClosed;
+    }
+
+    boolean areHandshakesFiltered() {
+        return filteredTests >= TESTS;
+    }
+
+    /// Sends the probes that are due.
+    ///
+    /// @param stranded whether another member runs, but is unreachable
+    void run(boolean stranded, PathTime now) {
+        Endpoint tunnel = peer.path().current();
+        if (tunnel == null || !peer.kind(tunnel).isDirectUdp()) {
+            portClosed = false;
+            filteredTests = 0;
+            return;
+        }
+        boolean suspicious = stranded && !peer.isFailing() && !peer.path().isUnproven();
+        portClosed =
+                portClosed
+                        ? stranded || relays.isUsable(peer.id())
+                        : suspicious && relays.isSilent(peer.id());
+        if (peer.isRelayOverWebSocket() && now.hasReached(portRetryAt)) {
+            portRetryAt = now.plus(Timings.RELAY_PORT_RETRY);
+            outbox.register(peer, RelayEndpoints.of(tunnel));
+        }
+
+        if (!stranded) {
+            filteredTests = 0;
+        } else if (suspicious
+                && peer.endpoints().answersDisguisedProbes()
+                && now.hasReached(testAt)) {
+            testHandshakes(tunnel, now);
+        }
+    }
+
+    /// The plain probe comes last, so that its reply arrives after any other.
+    private void testHandshakes(Endpoint tunnel, PathTime now) {
+        testAt = now.plus(Timings.FILTER_TEST_PAUSE);
+        for (int i = 0; i < HANDSHAKE_PROBES; i++) {
+            outbox.probe(
+                    peer,
+                    tunnel,
+                    ProbeLengths.HANDSHAKE,
+                    (_, _) -> {
+                        filteredTests = -1;
+                        return false;
+                    });
+        }
+        outbox.probe(
+                peer,
+                tunnel,
+                Probe.LENGTH,
+                (_, repliedAt) -> {
+                    if (++filteredTests > 0 && filteredTests < TESTS) {
+                        testAt = repliedAt.plus(Timings.ENTRY_PROBE);
+                    }
+                    return filteredTests > 0;
+                });
+    }
+
+    /// Notes that the relay has answered a registration over UDP.
+    void portAnswered() {
+        portClosed = false;
+    }
+
+    /// When [#run] continues a series of tests, or `otherwise` if that is earlier.
+    PathTime dueAt(PathTime otherwise, PathTime now) {
+        return filteredTests > 0 && now.isBefore(testAt)
+                ? PathTime.earlier(testAt, otherwise)
+                : otherwise;
+    }
+}
