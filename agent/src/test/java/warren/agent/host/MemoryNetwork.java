@@ -44,6 +44,7 @@ public final class MemoryNetwork {
     private BiPredicate<MemoryHost, MemoryHost> connected = (_, _) -> true;
     private BiPredicate<MemoryHost, MemoryHost> congested = (_, _) -> false;
     private @Nullable Bottleneck bottleneck;
+    private @Nullable MemoryHost saturated;
     private int mtu = 1500;
     private @Nullable MemoryHost vxlanBlocked;
     private @Nullable MemoryInternet internet;
@@ -92,6 +93,11 @@ public final class MemoryNetwork {
         congested = rule;
     }
 
+    /// Imitates transfers that keep a host's link full in both directions, or ends that with null.
+    public void saturate(@Nullable MemoryHost host) {
+        saturated = host;
+    }
+
     /// Lengthens the round trip of tunnel packets, probes and pings on the LAN.
     public void slowDown(Duration roundTrip) {
         extraRoundTrip = roundTrip;
@@ -110,6 +116,10 @@ public final class MemoryNetwork {
     private void transmit(MemoryHost from, MemoryHost to, Runnable arrival) {
         if (congested.test(from, to)) {
             bottleneck.send(arrival);
+        } else if (from == saturated || to == saturated) {
+            if (random().nextInt(100) >= 7) { // with a queue of up to 2 s, 87% of pings pass
+                time.at(time.now() + random().nextLong(1_500_000_000, 2_000_000_000), arrival);
+            }
         } else {
             time.at(time.now() + DELAY_NANOS + extraRoundTrip.toNanos() / 2, arrival);
         }

@@ -38,6 +38,9 @@ final class FailureDetector {
     private final Outbox outbox;
     private final Map<Integer, Ping> probes = new HashMap<>();
 
+    /// Our latest pings, whether or not they belong to a probe that is still running.
+    private final Map<Integer, Ping> timed = BoundedMap.byAge(GossipLayout.TIMED_PINGS);
+
     /// The pings that we sent for other nodes' indirect probes, by ping number. If the map is full,
     /// the oldest entry is dropped.
     private final Map<Integer, Relay> relays = BoundedMap.byAge(GossipLayout.MAX_RELAYS);
@@ -68,7 +71,8 @@ final class FailureDetector {
     /// Sends a ping without waiting for the answer, to open the path and to exchange updates.
     void ping(MemberEntry entry) {
         entry.link().pingSent(timers.now());
-        sender.sendWithUpdates(entry, GossipLayout.PING, ++lastNumber, new WireWriter(64));
+        timed.put(++lastNumber, new Ping(entry, timers.now()));
+        sender.sendWithUpdates(entry, GossipLayout.PING, lastNumber, new WireWriter(64));
     }
 
     /// Sends a node our view of its state, so that it can refute. Rate-limited.
@@ -90,6 +94,11 @@ final class FailureDetector {
 
     void onAck(MemberEntry from, int number, long nowNanos) {
         from.link().ackReceived();
+        Ping sent = timed.get(number);
+        if (sent != null && sent.target == from) {
+            timed.remove(number);
+            from.link().ackTook(nowNanos - sent.sentNanos);
+        }
         Ping ping = probes.remove(number);
         if (ping != null) {
             MemberEntry target = ping.target;
@@ -191,9 +200,12 @@ final class FailureDetector {
 
     private void probe(MemberEntry target, long nowNanos) {
         int number = ++lastNumber;
-        probes.put(number, new Ping(target, nowNanos));
+        Ping ping = new Ping(target, nowNanos);
+        probes.put(number, ping);
+        timed.put(number, ping);
         target.link().pingSent(nowNanos);
-        long timeout = GossipLayout.PROBE_TIMEOUT * (1 + ownState.health());
+        long timeout =
+                GossipLayout.PROBE_TIMEOUT * (1 + ownState.health()) + target.allowanceNanos();
         timers.at(nowNanos + GossipLayout.DIRECT_TIMEOUT, (_, _) -> probeIndirectly(number));
         timers.at(nowNanos + timeout, (now, late) -> onProbeTimeout(number, now, late));
         sender.sendWithUpdates(target, GossipLayout.PING, number, new WireWriter(64));

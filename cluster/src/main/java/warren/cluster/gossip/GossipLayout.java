@@ -74,6 +74,14 @@ final class GossipLayout {
     static final long OVERDUE = SECOND;
 
     static final long PROBE_TIMEOUT = SECOND;
+
+    /// The longest round trip that lengthens a peer's timeouts. An ACK that takes longer has waited
+    /// for a handshake or for a stalled process, and not in a queue.
+    static final long MAX_ROUND_TRIP = 8 * SECOND;
+
+    /// How many pings are remembered so that their ACKs can be timed, even after the timeout.
+    static final int TIMED_PINGS = 32;
+
     static final int INDIRECT_PROBES = 3;
     static final int RING_PEERS = 12;
     static final int MAX_HEALTH = 8;

@@ -125,6 +125,11 @@ final class MemberEntry {
         return link == null || link.newest == 0 ? Secrets.announcedTag(this) : link.newest;
     }
 
+    /// See [PeerLink#allowanceNanos].
+    long allowanceNanos() {
+        return link == null ? 0 : link.allowanceNanos();
+    }
+
     OptionalLong unansweredSince(long nowNanos) {
         return link == null ? OptionalLong.empty() : link.unansweredSince(nowNanos);
     }

@@ -20,6 +20,9 @@ final class PeerLink {
     /// first such answer.
     long roundTripNanos = -1;
 
+    /// See [#allowanceNanos].
+    private long allowanceNanos;
+
     /// The number of our pings since the peer's last ACK, and when the first and the last of them
     /// were sent.
     private int unanswered;
@@ -68,6 +71,18 @@ final class PeerLink {
 
     void ackReceived() {
         unanswered = 0;
+    }
+
+    /// Notes the round trip of any ping that the peer has answered itself, however late.
+    void ackTook(long nanos) {
+        boolean slow = nanos > GossipLayout.DIRECT_TIMEOUT && nanos <= GossipLayout.MAX_ROUND_TRIP;
+        allowanceNanos = slow ? 2 * nanos : 0;
+    }
+
+    /// How much longer than usual the peer's probes and suspicions last, because its latest ACK was
+    /// slow. A full queue on the way delays a refutation as much as an ACK, and may drop some.
+    long allowanceNanos() {
+        return allowanceNanos;
     }
 
     /// When the first unanswered ping was sent. Empty unless several pings in a row went

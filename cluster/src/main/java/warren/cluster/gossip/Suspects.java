@@ -54,7 +54,7 @@ final class Suspects {
             return false;
         }
         long timeout = Suspicion.timeoutNanos(roster.present(), suspicion.confirmations());
-        long sooner = Math.max(nowNanos, entry.sinceNanos + timeout);
+        long sooner = Math.max(nowNanos, entry.sinceNanos + timeout + suspicion.postponedNanos);
         if (sooner - suspicion.deadlineNanos < 0) {
             expireAt(sooner, entry, suspicion);
         }
@@ -105,6 +105,11 @@ final class Suspects {
                 expireAt(again, entry, suspicion);
             } else if (entry.isUnheard() && catchUpEndNanos.orElse(nowNanos) - nowNanos > 0) {
                 expireAt(catchUpEndNanos.getAsLong(), entry, suspicion);
+            } else if (entry.allowanceNanos() > suspicion.postponedNanos) {
+                // Decided only now, because the first slow ACK often arrives during the suspicion.
+                long moreNanos = entry.allowanceNanos() - suspicion.postponedNanos;
+                suspicion.postponedNanos += moreNanos;
+                expireAt(nowNanos + moreNanos, entry, suspicion);
             } else {
                 listener.expired(entry, suspicion, nowNanos);
             }

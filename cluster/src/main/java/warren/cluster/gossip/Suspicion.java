@@ -17,6 +17,9 @@ final class Suspicion {
     /// FORGOTTEN here too when the suspicion expires.
     boolean forgotten;
 
+    /// How far the deadline was postponed because of the node's [PeerLink#allowanceNanos].
+    long postponedNanos;
+
     /// The first accuser, then the nodes that confirmed the suspicion. An array takes less memory
     /// than a list, which matters when a partition makes thousands of nodes suspect.
     private final @Nullable NodeId[] accusers =
