@@ -58,7 +58,7 @@ final class AccessFindings {
                             .map(it -> Client.of(it, map.cluster().network()))
                             .collect(Collectors.toSet());
             Member issuer = map.member(wanted.getKey());
-            if (!missing.isEmpty() && issuer != null && !map.hasVanished(issuer)) {
+            if (!missing.isEmpty() && issuer != null && !map.presence(issuer.id()).hasVanished()) {
                 String refusal = refusal(missing, survey.targets());
                 found.add(
                         unconfirmed(

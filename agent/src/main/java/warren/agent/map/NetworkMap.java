@@ -228,16 +228,12 @@ public final class NetworkMap {
                 || (health == TunnelHealth.PRESUMED ? agentAnswers(node) : !health.isFailure());
     }
 
-    /// Whether a member is ephemeral, and neither its agent nor its tunnel answers.
-    public boolean hasVanished(Member member) {
-        return member.isAbsentEphemeral() && !carriesTraffic(member.id());
-    }
-
-    /// Stricter than [#hasVanished]: a check of the tunnel must have failed. For decisions that
-    /// would disconnect a node whose tunnel works but has not been checked yet.
-    public boolean hasCertainlyVanished(NodeId node) {
+    /// This node and unknown nodes count as expected.
+    public Presence presence(NodeId node) {
         Member member = member(node);
-        return member != null && member.isAbsentEphemeral() && tunnelHealth(node).isFailure();
+        return member == null
+                ? Presence.EXPECTED
+                : Presence.of(member, carriesTraffic(node), tunnelHealth(node));
     }
 
     public TunnelHealth tunnelHealth(NodeId peer) {

@@ -8,6 +8,7 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.key.KeyRotation;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
+import warren.agent.map.Presence;
 import warren.agent.peer.PathLoop;
 import warren.cluster.node.NodeId;
 import warren.net.DeviceState;
@@ -34,7 +35,7 @@ public record PeerStep(
     /// A rotation waits for the peers that sent packets lately, but not for an ephemeral peer whose
     /// tunnel has failed its check since.
     private Contact contactForRotation(NodeId id) {
-        return map.get().hasCertainlyVanished(id) ? Contact.NONE : paths.contact(id);
+        return map.get().presence(id) == Presence.GONE ? Contact.NONE : paths.contact(id);
     }
 
     /// Repeats the handshakes of a key switch that are due. That cannot wait for a pass, so it

@@ -133,7 +133,7 @@ public record StatusReport(
         List<LaggingNode> lagging = new ArrayList<>();
         for (Member peer : core.map().get().peers()) {
             int missed = core.gossip().keyring().missed(peer.record().content().epochs());
-            if (missed > 0 && !core.map().get().hasVanished(peer)) {
+            if (missed > 0 && !core.map().get().presence(peer.id()).hasVanished()) {
                 int left = Epochs.KEPT - 1 - missed;
                 lagging.add(new LaggingNode(peer.record().name(), peer.id().toString(), left));
             }
