@@ -20,7 +20,7 @@ public final class ControlClient {
     public static final Path SOCKET = Path.of("/run/warren/agent.sock");
 
     /// The file next to the socket that holds the agent's PID from startup on.
-    public static final String LOCK = "agent.lock";
+    public static final String LOCK = AgentClient.LOCK;
 
     private final AgentClient http;
 

@@ -10,7 +10,6 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import warren.control.ControlClient;
 import warren.control.MalformedJsonException;
 import warren.control.Message;
 import warren.control.Problem;
@@ -19,6 +18,9 @@ import warren.control.http.UnixHttp;
 
 /// Sends requests to the agent, and turns its failures into messages for the user.
 public final class AgentClient {
+    /// The file next to the socket that holds the agent's PID from startup on.
+    public static final String LOCK = "agent.lock";
+
     /// Ample for the peer list of a thousand nodes (about 0.5 KB each).
     private static final int LIMIT = 32 << 20;
 
@@ -101,7 +103,7 @@ public final class AgentClient {
     /// command, even while its parent has not yet reaped it.
     private boolean isStarting() {
         try {
-            String holder = Files.readString(socket.resolveSibling(ControlClient.LOCK)).strip();
+            String holder = Files.readString(socket.resolveSibling(LOCK)).strip();
             return ProcessHandle.of(Long.parseLong(holder))
                     .flatMap(it -> it.info().command())
                     .isPresent();
