@@ -71,25 +71,26 @@ final class ArchitectureTest {
             agent.migration may use store container
             agent.host may use kernel process fastpath firewall container tunnel dns
             agent.member may use problem store host
+            agent.join may use problem store host member
             agent.port may use problem setting kernel config dns host
             agent.config.check may use problem setting config port
             agent.map may use problem kernel container device member
-            agent.feature may use api kernel store config metrics firewall host member map
+            agent.feature may use api kernel store config metrics firewall host member join map
             agent.peer may use problem kernel process firewall tunnel host map
             agent.fastpath.steering may use api problem kernel config fastpath firewall container host map feature
-            agent.invitation may use api problem store host member feature
+            agent.invitation may use api problem store host member join feature
             agent.names may use api problem kernel config metrics container device dns host member map feature
             agent.diagnostics.remote may use problem host member map peer
             agent.key may use api problem store metrics tunnel host member feature peer
-            agent.websocket may use api problem kernel process store config host member feature peer
+            agent.websocket may use api problem kernel process store config host member join feature peer
             agent.access may use problem store metrics firewall container host map feature names
             agent.device.gateway may use api problem kernel store config metrics firewall container tunnel device host member port map feature peer names
-            agent.diagnostics.status may use problem kernel firewall container tunnel host member map feature peer diagnostics.remote websocket
+            agent.diagnostics.status may use problem kernel firewall container tunnel host member join map feature peer diagnostics.remote websocket
             agent.reconcile may use problem setting kernel store config firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
             agent.diagnostics.metrics may use kernel metrics firewall container tunnel device host member map feature peer names diagnostics.status
             agent.diagnostics.why may use problem config dns kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
             agent.attach may use api problem kernel container host member map feature access reconcile
-            agent.diagnostics.doctor may use problem config kernel firewall device host member map feature names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
+            agent.diagnostics.doctor may use problem config kernel firewall device host member join map feature names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
             agent.cni may use api problem kernel store container tunnel feature names reconcile attach
             agent.share may use container
             agent.discovery may use api problem setting store config container host member map feature names share

@@ -256,7 +256,7 @@ public final class GossipLoop implements KeyPublisher {
         return secrets.keyring();
     }
 
-    PeerEpochs peerEpochs() {
+    public PeerEpochs peerEpochs() {
         return peerEpochs;
     }
 
@@ -316,7 +316,7 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     /// Whether no peer has been alive after this time.
-    boolean isAloneSince(long nanos) {
+    public boolean isAloneSince(long nanos) {
         return view.isAlone() && nanos - hadLivePeerNanos >= 0;
     }
 

@@ -26,7 +26,7 @@ public record Keyring(List<Epoch> epochs, List<Eviction> evictions) {
     }
 
     /// The tags with which records announce the secrets held.
-    List<Integer> tags() {
+    public List<Integer> tags() {
         return epochs.stream().map(Epoch::tag).toList();
     }
 

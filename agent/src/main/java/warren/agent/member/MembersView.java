@@ -25,7 +25,7 @@ public record MembersView(NodeRecord own, List<Member> members) {
     }
 
     /// Whether no other node is alive.
-    boolean isAlone() {
+    public boolean isAlone() {
         return members.stream().noneMatch(it -> it.state() == MemberState.ALIVE);
     }
 

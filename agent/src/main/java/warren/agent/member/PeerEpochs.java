@@ -4,6 +4,7 @@ package warren.agent.member;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -15,7 +16,10 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 
 /// The epochs that members reported in an [EpochExchange], in either direction. Thread-safe.
-final class PeerEpochs implements EpochExchange.Peers {
+public final class PeerEpochs implements EpochExchange.Peers {
+    /// How long a reported epoch counts. Members that do not answer are asked more often.
+    public static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private record Report(int epoch, long nanos) {}
 
     private final Supplier<MembersView> view;
@@ -47,16 +51,16 @@ final class PeerEpochs implements EpochExchange.Peers {
     }
 
     /// Null unless the member reported it recently: it may have left the cluster since.
-    @Nullable Integer of(NodeId member) {
+    public @Nullable Integer of(NodeId member) {
         Report report = epochs.get(member);
         return report != null && isCurrent(report) ? report.epoch() : null;
     }
 
     private boolean isCurrent(Report report) {
-        return clock.getAsLong() - report.nanos() < Refusals.VALID_NANOS;
+        return clock.getAsLong() - report.nanos() < VALID_NANOS;
     }
 
-    void remove(NodeId member) {
+    public void remove(NodeId member) {
         epochs.remove(member);
     }
 }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.member.JoinAddress;
+import warren.agent.join.JoinAddress;
 import warren.agent.problem.Refusal;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.HostPort;

@@ -29,7 +29,7 @@ class PeerEpochsTest {
         PeerEpochs epochs = new PeerEpochs(() -> view, () -> nowNanos);
         epochs.reported(peer.id(), 5);
 
-        nowNanos = Refusals.VALID_NANOS - 1;
+        nowNanos = PeerEpochs.VALID_NANOS - 1;
         epochs.reported(peer.id(), 1);
         assertEquals(5, epochs.of(peer.id()));
 

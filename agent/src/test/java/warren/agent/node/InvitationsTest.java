@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
 import warren.agent.invitation.Redeemer;
-import warren.agent.member.JoinAddress;
+import warren.agent.join.JoinAddress;
 import warren.agent.store.StateDirectory;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.member;
+package warren.agent.join;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.member.GossipLoop;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.NodeId;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.member;
+package warren.agent.join;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import warren.agent.host.Host;
+import warren.agent.member.GossipLoop;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
 import warren.cluster.store.PendingPeer;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.member;
+package warren.agent.join;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.MembersView;
+import warren.agent.member.PeerEpochs;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -28,8 +30,8 @@ import warren.control.api.Diagnosis;
 /// that [Denials] believes, or an epoch that a member reported under its identity. The REFUSED
 /// frame is neither; an agent of any cluster sends it.
 final class Refusals {
-    /// How long a refusal or an epoch counts. Members that do not answer are asked more often.
-    static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /// A refusal counts for as long as the epoch that explains it.
+    static final long VALID_NANOS = PeerEpochs.VALID_NANOS;
 
     private record Unauthenticated(JoinAddress address, long nanos) {}
 

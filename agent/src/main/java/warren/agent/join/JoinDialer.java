@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.member;
+package warren.agent.join;
 
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
-import warren.agent.member.JoinAddress.Target;
+import warren.agent.join.JoinAddress.Target;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinStep;

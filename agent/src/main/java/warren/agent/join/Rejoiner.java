@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.member;
+package warren.agent.join;
 
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.member.GossipLoop;
 import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinFailure;

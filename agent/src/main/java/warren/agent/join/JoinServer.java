@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.member;
+package warren.agent.join;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,6 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinHandler;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.MemberListener;
 import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.InvitationIssuer;
