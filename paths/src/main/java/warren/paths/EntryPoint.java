@@ -132,20 +132,21 @@ final class EntryPoint {
     /// Sends the probes and starts the test that are due.
     ///
     /// @param alive how many of the peers are alive
+    /// @param cutOff how many of them run, but are unreachable
     /// @param watched whether some peer has just stopped answering
-    void run(Collection<Peer> peers, int alive, boolean watched, PathTime now) {
+    void run(Collection<Peer> peers, int alive, int cutOff, boolean watched, PathTime now) {
         neededAsRelay = peer.path().kind() == PathKind.RELAY && hasUnreachableClient(peers);
-        obstacles.run(
-                peers.stream().anyMatch(it -> it.summary().cutOff() && !it.equals(peer)), now);
+        obstacles.run(cutOff > (peer.summary().cutOff() ? 1 : 0), now);
         // The connection takes seconds, so it is prepared while the check runs to its end.
         boolean needed =
-                needsConnection() || obstacles.isPortClosed() || peer.health().isFailingCheck();
+                needsConnection() || obstacles.isPortSilent() || peer.health().isFailingCheck();
         if (isUsed(peers)) {
             apply(EntryState.Event.USED, now);
         } else {
             apply(needed ? EntryState.Event.NEEDED : EntryState.Event.UNNEEDED, now);
         }
-        peer.setRelayOverWebSocket(obstacles.isPortClosed() && isConnected());
+        obstacles.retryPort(isConnected(), now);
+        peer.setRelayPort(obstacles.port());
 
         boolean works = unanswered == 0 && !peer.isFailing();
         livePeers = works ? alive : Math.clamp(livePeers, alive, peers.size());
@@ -196,6 +197,10 @@ final class EntryPoint {
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.
     PathTime dueAt(PathTime otherwise, PathTime now) {
-        return obstacles.dueAt(probing ? PathTime.earlier(otherwise, probeAt) : otherwise, now);
+        PathTime due = probing ? PathTime.earlier(otherwise, probeAt) : otherwise;
+        if (state instanceof EntryState.Reachable(PathTime since)) {
+            due = PathTime.earlier(due, since.plus(Timings.ENTRY_START));
+        }
+        return obstacles.dueAt(due, now);
     }
 }

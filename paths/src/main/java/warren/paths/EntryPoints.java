@@ -43,6 +43,7 @@ final class EntryPoints {
     private boolean searching;
     private int livePeers;
     private int failing;
+    private int cutOff;
     private PathTime alertUntil;
 
     EntryPoints(Outbox outbox, Relays relays, PathTime now) {
@@ -54,8 +55,7 @@ final class EntryPoints {
 
     /// @param peers in the order of their IDs
     /// @param announced the relays in this node's record. After a restart, they tell which entry
-    /// points
-    ///     worked last
+    ///     points worked last
     void update(Collection<Peer> peers, List<NodeId> announced, PathTime now) {
         ownRelays = announced;
         livePeers = (int) peers.stream().filter(it -> it.endpoints().alive()).count();
@@ -82,7 +82,7 @@ final class EntryPoints {
 
     private void remove(EntryPoint entry) {
         entries.remove(entry.peer().id());
-        entry.peer().setRelayOverWebSocket(false);
+        entry.peer().setRelayPort(RelayPort.OPEN);
     }
 
     /// As of the last [#run].
@@ -137,7 +137,7 @@ final class EntryPoints {
         }
         searchSpares(peers, now);
         for (EntryPoint entry : entries.values()) {
-            entry.run(peers, livePeers, now.isBefore(alertUntil), now);
+            entry.run(peers, livePeers, cutOff, now.isBefore(alertUntil), now);
             if (entry.isConnected()) {
                 connected.add(entry.peer().id());
             }
@@ -182,6 +182,7 @@ final class EntryPoints {
             alertUntil = now.plus(Timings.ENTRY_WATCH);
         }
         failing = count;
+        cutOff = (int) peers.stream().filter(it -> it.summary().cutOff()).count();
     }
 
     private static boolean provesUdp(Peer peer) {

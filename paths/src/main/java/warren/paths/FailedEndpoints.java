@@ -17,6 +17,9 @@ final class FailedEndpoints {
     /// After this many tests without any reply, an endpoint is taken to be gone.
     private static final int SILENT_TESTS = 3;
 
+    /// The limit for an endpoint with heavy loss, where three silent tests happen by chance.
+    private static final int LOSSY_SILENT_TESTS = 6;
+
     private static final class Failure {
         private PathTime failedAt;
         private boolean repaired;
@@ -80,6 +83,7 @@ final class FailedEndpoints {
         failure.failedAt = now;
         failure.evidentAt = now;
         failure.lossy = reason.blamesPath() ? reason == TunnelHealth.LOSSY : failure.lossy;
+        failure.filter = failure.lossy ? null : failure.filter;
         failure.repaired = false;
         lastFailureAt = now;
         retried = false;
@@ -149,13 +153,10 @@ final class FailedEndpoints {
                 && (first == null || first.repaired || first.failedAt.isBefore(second.failedAt));
     }
 
-    /// The endpoints whose retry a test could bring forward, or could prevent.
+    /// The endpoints whose retry a test could bring forward, or could prevent. Requires a failure.
     ///
     /// @param wanted accepts the endpoints that would be retried when the backoff ends
     List<Endpoint> toWatch(Predicate<Endpoint> wanted, PathTime now) {
-        if (isEmpty()) {
-            return List.of();
-        }
         boolean waiting = !shortened && now.isBefore(retryAt());
         List<Endpoint> watched = new ArrayList<>();
         failures.forEach(
@@ -185,13 +186,19 @@ final class FailedEndpoints {
         failure.filter = next;
     }
 
+    /// Notes that no endpoint is watched for its filter any more.
+    void forgetFilters(PathTime now) {
+        failures.keySet().forEach(endpoint -> setFilter(endpoint, null, now));
+    }
+
     /// Notes that not even a plain probe was answered. The endpoint may be a NAT mapping that has
     /// expired, so that its filter can no longer be watched. This shortens one backoff.
     ///
     /// @param mayHaveExpired false if the endpoint is known to be permanent
     void unanswered(Endpoint endpoint, boolean mayHaveExpired, PathTime now) {
         Failure failure = failures.get(endpoint);
-        if (failure != null && ++failure.silentTests >= SILENT_TESTS) {
+        if (failure != null
+                && ++failure.silentTests >= (failure.lossy ? LOSSY_SILENT_TESTS : SILENT_TESTS)) {
             setFilter(endpoint, null, now);
             shortened |= mayHaveExpired && !failure.expired;
             failure.expired = true;

@@ -8,10 +8,9 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
-/// Watches the filter on a direct path that has failed, with [DisguisedProbe]s, which unlike a
-/// retry
-/// interrupt no traffic. The path is not retried while the filter is there, and is retried before
-/// its backoff ends once the filter is gone.
+/// Watches the filter on a direct path that has failed. It sends [DisguisedProbe]s, which unlike a
+/// retry interrupt no traffic. The path is not retried while the filter is there, and is retried
+/// before its backoff ends once the filter is gone.
 final class FilterWatch {
     /// All of these must be answered, so that a path with heavy loss does not pass by chance.
     private static final int DATA_PROBES = 8;
@@ -92,7 +91,18 @@ final class FilterWatch {
     }
 
     private void enqueue(Peer peer, PathTime now) {
-        for (Endpoint endpoint : peer.path().failed().toWatch(peer.path()::wouldPrefer, now)) {
+        PeerPath path = peer.path();
+        if (path.failed().isEmpty()) {
+            return;
+        }
+        // A peer without traffic gets no trials, so there is nothing to protect.
+        boolean used =
+                peer.endpoints().entryPoint()
+                        || path.activity().wasBusyWithin(Timings.FAILURE_MEMORY, now);
+        if (!peer.endpoints().alive() || !used) {
+            path.failed().forgetFilters(now);
+        }
+        for (Endpoint endpoint : path.failed().toWatch(it -> used && path.wouldPrefer(it), now)) {
             if (peer.endpoints().alive() && peer.kind(endpoint).isDirectUdp()) {
                 waiting.add(new Test(peer, endpoint));
             }

@@ -39,7 +39,7 @@ final class Peer {
             int usefulSize,
             @Nullable IpAddress vxlan,
             boolean vxlanBlocked,
-            boolean relayOverWebSocket,
+            RelayPort relayPort,
             TunnelHealth health,
             @Nullable TunnelHealth avoided) {
         boolean isDirect() {
@@ -64,7 +64,7 @@ final class Peer {
                     && usefulSize == it.usefulSize
                     && Objects.equals(vxlan, it.vxlan)
                     && vxlanBlocked == it.vxlanBlocked
-                    && relayOverWebSocket == it.relayOverWebSocket
+                    && relayPort == it.relayPort
                     && health == it.health
                     && avoided == it.avoided;
         }
@@ -104,13 +104,13 @@ final class Peer {
                     TunnelCheck.USEFUL_SIZE,
                     null,
                     false,
-                    false,
+                    RelayPort.OPEN,
                     TunnelHealth.PRESUMED,
                     null);
     private @Nullable Endpoint seenByRelay;
     private @Nullable ProbeSession session;
     private @Nullable VxlanPath vxlan;
-    private boolean relayOverWebSocket;
+    private RelayPort relayPort = RelayPort.OPEN;
     private boolean narrowRelay;
     private @Nullable IpAddress lookedUp;
     private boolean lookedUpIsNear;
@@ -179,14 +179,8 @@ final class Peer {
         narrowRelay = false;
     }
 
-    /// Whether this node registers with the peer's relay over WebSocket, although the tunnel to the
-    /// peer uses UDP. See [RelayObstacles].
-    boolean isRelayOverWebSocket() {
-        return relayOverWebSocket;
-    }
-
-    void setRelayOverWebSocket(boolean overWebSocket) {
-        relayOverWebSocket = overWebSocket;
+    void setRelayPort(RelayPort next) {
+        relayPort = next;
     }
 
     PeerEndpoints endpoints() {
@@ -337,7 +331,7 @@ final class Peer {
                         usefulSize(),
                         vxlan != null && vxlan.isOpen() ? vxlan.address() : null,
                         vxlan != null && vxlan.isBlocked(now),
-                        relayOverWebSocket,
+                        relayPort,
                         health.health(),
                         path.failed().confirmed(now));
         if (next.equals(summary)) {

@@ -214,6 +214,10 @@ final class PeerActivity {
         return now.isBefore(busyUntil);
     }
 
+    boolean wasBusyWithin(long nanos, PathTime now) {
+        return now.since(busyUntil) < nanos;
+    }
+
     /// Whether the tunnel has certainly received more than handshakes in the last few seconds.
     boolean isReceiving(PathTime now) {
         return now.isBefore(receivingUntil);

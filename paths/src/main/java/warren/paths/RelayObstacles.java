@@ -25,7 +25,11 @@ final class RelayObstacles {
     private final EntryPoints.Outbox outbox;
     private final Relays relays;
 
-    private boolean portClosed;
+    private boolean portSilent;
+
+    /// The unanswered registrations over UDP since this node began to register over WebSocket.
+    private int portRetries;
+
     private PathTime portRetryAt;
 
     /// The tests in a row in which only the plain probe was answered.
@@ -41,40 +45,57 @@ final class RelayObstacles {
         this.testAt = now;
     }
 
-    boolean isPortClosed() {
-        return portClosed;
+    boolean isPortSilent() {
+        return portSilent;
+    }
+
+    RelayPort port() {
+        return switch (portRetries) {
+            case 0 -> RelayPort.OPEN;
+            case 1 -> RelayPort.AVOIDED;
+            default -> RelayPort.CLOSED;
+        };
     }
 
     boolean areHandshakesFiltered() {
         return filteredTests >= TESTS;
     }
 
-    /// Sends the probes that are due.
+    /// Looks for both obstacles.
     ///
     /// @param stranded whether another member runs, but is unreachable
     void run(boolean stranded, PathTime now) {
         Endpoint tunnel = peer.path().current();
         if (tunnel == null || !peer.kind(tunnel).isDirectUdp()) {
-            portClosed = false;
+            portAnswered();
             filteredTests = 0;
             return;
         }
         boolean suspicious = stranded && !peer.isFailing() && !peer.path().isUnproven();
-        portClosed =
-                portClosed
+        portSilent =
+                portSilent
                         ? stranded || relays.isUsable(peer.id())
                         : suspicious && relays.isSilent(peer.id());
-        if (peer.isRelayOverWebSocket() && now.hasReached(portRetryAt)) {
-            portRetryAt = now.plus(Timings.RELAY_PORT_RETRY);
-            outbox.register(peer, RelayEndpoints.of(tunnel));
-        }
-
         if (!stranded) {
             filteredTests = 0;
         } else if (suspicious
                 && peer.endpoints().answersDisguisedProbes()
                 && now.hasReached(testAt)) {
             testHandshakes(tunnel, now);
+        }
+    }
+
+    /// Registers over UDP from time to time, while WebSocket replaces the silent port.
+    ///
+    /// @param connected whether there is a WebSocket connection to the entry point
+    void retryPort(boolean connected, PathTime now) {
+        Endpoint tunnel = peer.path().current();
+        if (!portSilent || !connected || tunnel == null) {
+            portRetries = 0;
+        } else if (portRetries == 0 || now.hasReached(portRetryAt)) {
+            portRetries++;
+            portRetryAt = now.plus(Timings.RELAY_PORT_RETRY);
+            outbox.register(peer, RelayEndpoints.of(tunnel));
         }
     }
 
@@ -105,13 +126,13 @@ final class RelayObstacles {
 
     /// Notes that the relay has answered a registration over UDP.
     void portAnswered() {
-        portClosed = false;
+        portSilent = false;
+        portRetries = 0;
     }
 
-    /// When [#run] continues a series of tests, or `otherwise` if that is earlier.
+    /// When the port is retried or a series of tests continues, or `otherwise` if that is earlier.
     PathTime dueAt(PathTime otherwise, PathTime now) {
-        return filteredTests > 0 && now.isBefore(testAt)
-                ? PathTime.earlier(testAt, otherwise)
-                : otherwise;
+        PathTime due = portRetries > 0 ? PathTime.earlier(portRetryAt, otherwise) : otherwise;
+        return filteredTests > 0 && now.isBefore(testAt) ? PathTime.earlier(testAt, due) : due;
     }
 }

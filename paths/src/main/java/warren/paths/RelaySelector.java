@@ -49,11 +49,10 @@ final class RelaySelector {
 
     /// The entry points whose relays answer over WebSocket, but not at their UDP port.
     Set<NodeId> closedPorts() {
-        return usable.keySet().stream()
-                .filter(
-                        it ->
-                                peers.get(it) instanceof Peer peer
-                                        && peer.summary().relayOverWebSocket())
+        return peers.values().stream()
+                .filter(it -> it.summary().relayPort() == RelayPort.CLOSED)
+                .map(Peer::id)
+                .filter(usable::containsKey)
                 .collect(Collectors.toSet());
     }
 
@@ -127,7 +126,7 @@ final class RelaySelector {
             Summary relay = peer.summary();
             if (relay.isDirect() && relay.kind() != PathKind.WEBSOCKET_CLIENT) {
                 Endpoint tunnel = Objects.requireNonNull(relay.at());
-                if (relay.relayOverWebSocket()) {
+                if (relay.relayPort() != RelayPort.OPEN) {
                     tunnel = Loopback.Role.TUNNEL.endpoint(each.low());
                     overWebSocket.add(each);
                 }

@@ -56,7 +56,11 @@ final class Relays {
                 (id, at) -> {
                     Entry entry = entries.get(id);
                     if (entry == null || !entry.at.equals(at)) {
-                        entries.put(id, new Entry(at, overWebSocket.contains(id), now));
+                        // A registration from the previous endpoint may still be under way. If it
+                        // arrived last, the relay would drop the next handshake.
+                        boolean racing = entry != null && entry.registered && entry.unanswered == 1;
+                        PathTime dueAt = racing ? now.plus(Timings.REGISTRATION_RETRY) : now;
+                        entries.put(id, new Entry(at, overWebSocket.contains(id), dueAt));
                     }
                 });
     }

@@ -132,4 +132,39 @@ class FailedEndpointsTest {
         failed.failed(IPV4, FILTERED, false, at(1000));
         assertTrue(failed.mayTry(IPV4, false, at(1015)));
     }
+
+    @Test
+    void aFilterThatIsSeenPreventsRetriesHoweverLongItLasts() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.setFilter(IPV4, FILTERED, at(1000));
+        boolean _ = failed.takeRetry(at(1001));
+
+        assertFalse(failed.mayTry(IPV4, false, at(1001)));
+        assertEquals(FILTERED, failed.confirmed(at(1001)));
+        assertTrue(failed.mayTry(IPV4, true, at(1001)), "nothing works");
+
+        failed.setFilter(IPV4, null, at(1005));
+        assertTrue(failed.takeRetry(at(1005)));
+        assertTrue(failed.mayTry(IPV4, false, at(1005)));
+    }
+
+    /// Such an endpoint is no longer watched, so nothing else would end its filter.
+    @Test
+    void heavyLossReplacesAFilter() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.setFilter(IPV4, FILTERED, at(5));
+
+        failed.failed(IPV4, TunnelHealth.LOSSY, false, at(10));
+
+        assertTrue(failed.mayTry(IPV4, false, at(25)));
+    }
+
+    @Test
+    void underHeavyLossThreeSilentTestsShortenNoBackoff() {
+        failed.failed(IPV4, TunnelHealth.LOSSY, true, at(0));
+        for (int test = 1; test <= 6; test++) {
+            failed.unanswered(IPV4, true, at(5 * test));
+            assertEquals(test == 6, failed.mayTry(IPV4, false, at(30)));
+        }
+    }
 }

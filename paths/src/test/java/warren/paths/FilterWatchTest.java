@@ -2,10 +2,13 @@
 package warren.paths;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static warren.paths.Times.ZERO;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.cluster.node.NodeId;
@@ -39,5 +42,29 @@ class FilterWatchTest {
         assertEquals(
                 shortened,
                 failed.mayTry(FAILED, false, new PathTime(TimeUnit.SECONDS.toNanos(30))));
+    }
+
+    @Test
+    void theFilterOfAPeerWithoutTrafficIsNotWatchedForever() {
+        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
+        Topology topology =
+                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        FailedEndpoints failed = peer.path().failed();
+        failed.failed(FAILED, TunnelHealth.FILTERED, false, ZERO);
+        failed.setFilter(FAILED, TunnelHealth.FILTERED, ZERO);
+        List<Endpoint> probed = new ArrayList<>();
+        PathFinder.Outbox outbox =
+                (_, to, _, _) -> {
+                    probed.add(to);
+                    return -1;
+                };
+        FilterWatch watch = new FilterWatch(new PathRequests(outbox, new NoEchoes()), ZERO);
+        PathTime later = ZERO.plus(Timings.FAILURE_MEMORY);
+
+        watch.run(List.of(peer), later);
+
+        assertEquals(List.of(), probed);
+        assertNull(failed.confirmed(later));
     }
 }

@@ -34,6 +34,8 @@ class PeerSummaryTest {
                 Map.ofEntries(
                         Map.entry(boolean.class, variant == 1),
                         Map.entry(int.class, variant),
+                        Map.entry(
+                                RelayPort.class, variant == 0 ? RelayPort.OPEN : RelayPort.CLOSED),
                         Map.entry(IpAddress.class, address),
                         Map.entry(Endpoint.class, Endpoint.of(address, 1)),
                         Map.entry(NodeId.class, new NodeId(0, variant)),

@@ -117,4 +117,19 @@ class RelaysTest {
         assertTrue(users.size() <= 11, users.toString());
         assertTrue(users.values().stream().allMatch(count -> count < 80), users.toString());
     }
+
+    @Test
+    void aNewRegistrationDoesNotOvertakeOneThatIsUnderWay() {
+        Relays moving = new Relays();
+        Endpoint next = Endpoint.of(IpAddress.v4(2), 51822);
+        moving.want(Set.of(R), Map.of(R, Endpoint.of(IpAddress.v4(1), 51822)), Set.of(), ZERO);
+        moving.answered(R, ZERO);
+        PathTime refresh = ZERO.plus(Timings.REGISTRATION_REFRESH);
+        assertEquals(Set.of(R), moving.dueProbes(refresh).keySet());
+
+        moving.want(Set.of(R), Map.of(R, next), Set.of(), refresh);
+
+        assertEquals(Map.of(), moving.dueProbes(refresh));
+        assertEquals(Map.of(R, next), moving.dueProbes(refresh.plus(Timings.REGISTRATION_RETRY)));
+    }
 }
