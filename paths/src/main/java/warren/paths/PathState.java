@@ -22,9 +22,8 @@ sealed interface PathState {
     ///
     /// Packets that are still under way on the previous path make WireGuard roam back, and the
     /// check then tests the wrong path. So a passed check counts only if the next observation of
-    /// the
-    /// tunnel shows the new endpoint. WireGuard can even roam back and forth between two
-    /// observations, so a path on which a filter is likely must pass twice.
+    /// the tunnel shows the new endpoint. WireGuard can even roam back and forth between two
+    /// observations, so the check must pass twice if any endpoint of the peer has failed before.
     record Trial(Endpoint endpoint, Endpoint previous, int missingPasses, boolean awaitsObservation)
             implements PathState {}
 
@@ -36,8 +35,8 @@ sealed interface PathState {
     /// The peer does not answer. Every path starts in this state.
     record Searching(@Nullable Endpoint endpoint, PathTime since) implements Lost {}
 
-    /// The endpoint has failed its check, or is the relay of a former member. Packets from the peer
-    /// do not end this state, because a filter may pass some of them.
+    /// The endpoint has failed its check, or is the relay of a former member. Packets from that
+    /// endpoint do not end this state, because a filter may pass some of them.
     record Failed(Endpoint endpoint, PathTime since) implements Lost {}
 
     sealed interface Event {}
@@ -59,8 +58,7 @@ sealed interface PathState {
     }
 
     /// The endpoint has changed, and nothing shows that the new endpoint works. Either WireGuard
-    /// has
-    /// roamed, or it is the turn of another candidate.
+    /// has roamed, or it is the turn of another candidate.
     record Moved(@Nullable Endpoint to, String reason) implements Event {}
 
     /// Another endpoint replaces one that is of no use.

@@ -4,8 +4,9 @@ package warren.paths;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/// The timeouts and intervals of path selection, in nanoseconds of the [PathClock]. `TimingsTest`
-/// states how they must relate to each other, and to the timers of WireGuard and of NATs.
+/// The timeouts and intervals of path selection, in nanoseconds of the [PathClock] unless a comment
+/// says otherwise. `TimingsTest` states how they must relate to each other, and to the timers of
+/// WireGuard and of NATs.
 final class Timings {
     static final long MILLISECOND = 1_000_000;
     static final long SECOND = 1000 * MILLISECOND;
@@ -212,8 +213,8 @@ final class Timings {
     /// How long a path counts as congested after a late reply or a sign of loss.
     static final long CONGESTION_MEMORY = 30 * SECOND;
 
-    /// The [PathClock] slows down by the typical round trip divided by this. A geostationary link
-    /// stays below 2.
+    /// The [PathClock] slows down by the typical round trip divided by this, in the host's time. A
+    /// geostationary link stays below 2.
     static final long SLOWDOWN_STEP = 400 * MILLISECOND;
 
     /// How long a peer's round trip counts towards the typical round trip.

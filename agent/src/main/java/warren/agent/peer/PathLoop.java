@@ -218,10 +218,15 @@ public final class PathLoop {
         if (topology != null) {
             discovery.updateTopology(topology, host.nanoTime());
         }
-        discovery.observe(states, key, host.instant(), host.nanoTime());
+        try {
+            discovery.observe(states, key, host.instant(), host.nanoTime());
+        } finally {
+            if (key != null) {
+                key.destroy();
+            }
+        }
         contacts = discovery.contacts();
         if (key != null) { // a new device has no peers yet, and the relay must keep its members
-            key.destroy();
             sessionsChanged();
         }
         publish();

@@ -75,8 +75,8 @@ final class GossipLayout {
 
     static final long PROBE_TIMEOUT = SECOND;
 
-    /// The longest round trip that lengthens a peer's timeouts. An ACK that takes longer has waited
-    /// for a handshake or for a stalled process, and not in a queue.
+    /// An ACK that takes longer than this is ignored for the peer's allowance, which bounds how
+    /// late the crash of a slow peer is noticed.
     static final long MAX_ROUND_TRIP = 8 * SECOND;
 
     /// How many pings are remembered so that their ACKs can be timed, even after the timeout.

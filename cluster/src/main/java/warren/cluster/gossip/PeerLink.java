@@ -75,8 +75,9 @@ final class PeerLink {
 
     /// Notes the round trip of any ping that the peer has answered itself, however late.
     void ackTook(long nanos) {
-        boolean slow = nanos > GossipLayout.DIRECT_TIMEOUT && nanos <= GossipLayout.MAX_ROUND_TRIP;
-        allowanceNanos = slow ? 2 * nanos : 0;
+        if (nanos <= GossipLayout.MAX_ROUND_TRIP) {
+            allowanceNanos = nanos > GossipLayout.DIRECT_TIMEOUT ? 2 * nanos : 0;
+        }
     }
 
     /// How much longer than usual the peer's probes and suspicions last, because its latest ACK was
