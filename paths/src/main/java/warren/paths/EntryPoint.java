@@ -136,11 +136,12 @@ final class EntryPoint {
     /// @param watched whether some peer has just stopped answering
     void run(Collection<Peer> peers, int alive, int cutOff, boolean watched, PathTime now) {
         neededAsRelay = peer.path().kind() == PathKind.RELAY && hasUnreachableClient(peers);
-        obstacles.run(cutOff > (peer.summary().cutOff() ? 1 : 0), now);
+        boolean relaying = isRelaying(peers);
+        obstacles.run(cutOff > (peer.summary().cutOff() ? 1 : 0), relaying, now);
         // The connection takes seconds, so it is prepared while the check runs to its end.
         boolean needed =
                 needsConnection() || obstacles.isPortSilent() || peer.health().isFailingCheck();
-        if (isUsed(peers)) {
+        if (relaying || loopback().equals(peer.path().current())) {
             apply(EntryState.Event.USED, now);
         } else {
             apply(needed ? EntryState.Event.NEEDED : EntryState.Event.UNNEEDED, now);
@@ -164,10 +165,9 @@ final class EntryPoint {
                 .anyMatch(it -> it.endpoints().relays().contains(peer.id()));
     }
 
-    private boolean isUsed(Collection<Peer> peers) {
+    private boolean isRelaying(Collection<Peer> peers) {
         Endpoint relay = Loopback.relayOf(loopback());
-        return loopback().equals(peer.path().current())
-                || peers.stream().anyMatch(it -> relay.equals(it.path().current()));
+        return peers.stream().anyMatch(it -> relay.equals(it.path().current()));
     }
 
     private void probe(boolean watched, PathTime now) {

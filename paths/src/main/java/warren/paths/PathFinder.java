@@ -326,7 +326,7 @@ final class PathFinder {
                 at,
                 Probe.LENGTH,
                 (reply, now) -> {
-                    relays.answered(relay.id(), now);
+                    relays.answered(relay.id(), at, now);
                     entryPoints.registered(relay.id(), at);
                     Endpoint tunnel = relay.path().current();
                     boolean moved = relay.registered(Objects.requireNonNull(reply.seen()));

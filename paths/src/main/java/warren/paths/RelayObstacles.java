@@ -5,7 +5,7 @@ import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
 /// Finds out whether this node cannot use an entry point's relay over UDP, although the tunnel to
-/// the entry point works. It looks only while some member is unreachable.
+/// the entry point works. It sends nothing while all members are reachable over UDP.
 ///
 /// | Obstacle | Sign | Way around |
 /// |---|---|---|
@@ -64,23 +64,23 @@ final class RelayObstacles {
     /// Looks for both obstacles.
     ///
     /// @param stranded whether another member runs, but is unreachable
-    void run(boolean stranded, PathTime now) {
+    /// @param relaying whether traffic uses the relay over WebSocket, as after the tunnel to the
+    ///     entry point has regained UDP
+    void run(boolean stranded, boolean relaying, PathTime now) {
         Endpoint tunnel = peer.path().current();
         if (tunnel == null || !peer.kind(tunnel).isDirectUdp()) {
             portAnswered();
             filteredTests = 0;
             return;
         }
-        boolean suspicious = stranded && !peer.isFailing() && !peer.path().isUnproven();
+        boolean works = !peer.isFailing() && !peer.path().isUnproven();
         portSilent =
                 portSilent
                         ? stranded || relays.isUsable(peer.id())
-                        : suspicious && relays.isSilent(peer.id());
+                        : works && (stranded || relaying) && relays.isSilent(peer.id());
         if (!stranded) {
             filteredTests = 0;
-        } else if (suspicious
-                && peer.endpoints().answersDisguisedProbes()
-                && now.hasReached(testAt)) {
+        } else if (works && peer.endpoints().answersDisguisedProbes() && now.hasReached(testAt)) {
             testHandshakes(tunnel, now);
         }
     }

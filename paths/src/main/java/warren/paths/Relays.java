@@ -126,9 +126,10 @@ final class Relays {
         return due;
     }
 
-    void answered(NodeId relay, PathTime now) {
+    /// A late reply from the relay's previous endpoint says nothing about the current one.
+    void answered(NodeId relay, Endpoint at, PathTime now) {
         Entry entry = entries.get(relay);
-        if (entry != null) {
+        if (entry != null && entry.at.equals(at)) {
             entry.registered = true;
             entry.unanswered = 0;
             entry.dueAt =

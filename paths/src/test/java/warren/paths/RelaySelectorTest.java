@@ -39,7 +39,7 @@ class RelaySelectorTest {
                         Endpoint.of(IpAddress.v4(2), 51822));
         Relays relays = new Relays();
         relays.want(Set.of(entry, own), at, Set.of(), ZERO);
-        at.keySet().forEach(id -> relays.answered(id, ZERO));
+        at.keySet().forEach(id -> relays.answered(id, at.get(id), ZERO));
 
         List<PeerEndpoints> members =
                 List.of(
@@ -67,7 +67,7 @@ class RelaySelectorTest {
         Endpoint registered = registeredByUdp ? udp : webSocket;
         Relays relays = new Relays();
         relays.want(Set.of(entry), Map.of(entry, registered), Set.of(), ZERO);
-        relays.answered(entry, ZERO);
+        relays.answered(entry, registered, ZERO);
         NavigableMap<NodeId, Peer> peers =
                 peers(
                         List.of(
@@ -119,7 +119,7 @@ class RelaySelectorTest {
         relays.want(
                 Set.of(PEER), Map.of(PEER, Endpoint.of(IpAddress.v4(1), 51822)), Set.of(), ZERO);
         if (replies) {
-            relays.answered(PEER, ZERO);
+            relays.answered(PEER, Endpoint.of(IpAddress.v4(1), 51822), ZERO);
         }
         RelaySelector selector = new RelaySelector(relays, endpoints, peers);
         selector.adopt(List.of(PEER));

@@ -38,7 +38,7 @@ class RelaysTest {
             for (NodeId each : relays.dueProbes(new PathTime(nowNanos)).keySet()) {
                 asked++;
                 if (answering.contains(each)) {
-                    relays.answered(each, new PathTime(nowNanos));
+                    relays.answered(each, BOTH.get(each), new PathTime(nowNanos));
                 }
             }
         }
@@ -59,7 +59,9 @@ class RelaysTest {
     @Test
     void aSlowClockDoesNotDelayARefresh() {
         relays.want(BOTH.keySet(), BOTH, Set.of(), ZERO);
-        relays.dueProbes(ZERO).keySet().forEach(relay -> relays.answered(relay, ZERO));
+        relays.dueProbes(ZERO)
+                .keySet()
+                .forEach(relay -> relays.answered(relay, BOTH.get(relay), ZERO));
         long second = TimeUnit.SECONDS.toNanos(1);
 
         relays.clockLags(18 * second);
@@ -122,13 +124,16 @@ class RelaysTest {
     void aNewRegistrationDoesNotOvertakeOneThatIsUnderWay() {
         Relays moving = new Relays();
         Endpoint next = Endpoint.of(IpAddress.v4(2), 51822);
-        moving.want(Set.of(R), Map.of(R, Endpoint.of(IpAddress.v4(1), 51822)), Set.of(), ZERO);
-        moving.answered(R, ZERO);
+        Endpoint first = Endpoint.of(IpAddress.v4(1), 51822);
+        moving.want(Set.of(R), Map.of(R, first), Set.of(), ZERO);
+        moving.answered(R, first, ZERO);
         PathTime refresh = ZERO.plus(Timings.REGISTRATION_REFRESH);
         assertEquals(Set.of(R), moving.dueProbes(refresh).keySet());
 
         moving.want(Set.of(R), Map.of(R, next), Set.of(), refresh);
 
+        moving.answered(R, first, refresh);
+        assertFalse(moving.isUsable(R));
         assertEquals(Map.of(), moving.dueProbes(refresh));
         assertEquals(Map.of(R, next), moving.dueProbes(refresh.plus(Timings.REGISTRATION_RETRY)));
     }

@@ -83,6 +83,11 @@ final class SimulatedInternet {
         closedRelayPort = between;
     }
 
+    boolean dropsAtRelayPort(Endpoint from, Endpoint to) {
+        return (from.port() == FixedPorts.RELAY || to.port() == FixedPorts.RELAY)
+                && closedRelayPort.test(from.address(), to.address());
+    }
+
     List<SimulatedPaths> nodes() {
         return List.copyOf(nodes);
     }
@@ -174,8 +179,7 @@ final class SimulatedInternet {
     /// @param receive what the node at `to` does, if its NAT lets the datagram in
     private void send(Endpoint from, Endpoint to, Consumer<SimulatedPaths> receive) {
         SimulatedPaths node = byAddress.get(to.address());
-        boolean relayed = from.port() == FixedPorts.RELAY || to.port() == FixedPorts.RELAY;
-        if (node != null && !(relayed && closedRelayPort.test(from.address(), to.address()))) {
+        if (node != null && !dropsAtRelayPort(from, to)) {
             at(
                     nowNanos + DELAY_NANOS,
                     () -> {

@@ -463,6 +463,9 @@ final class SimulatedPaths {
             return;
         }
         if (isRelay(at)) {
+            if (!from.equals(forwarded.get(by.id)) && internet.dropsAtRelayPort(at, from)) {
+                return; // a new source must answer the relay's challenge, which does not arrive
+            }
             forwarded.put(by.id, from);
             relayNanos = relayNanos == 0 ? internet.nowNanos() + SECOND : relayNanos;
             if (internet.nowNanos() < relayNanos) {

@@ -81,10 +81,10 @@ final class ArchitectureTest {
             agent.invitation may use api problem store host member join feature
             agent.names may use api problem kernel config metrics container device dns host member map feature
             agent.diagnostics.remote may use problem host member map peer
-            agent.key may use api problem store metrics tunnel host member feature peer
+            agent.key may use api problem store metrics tunnel host member join feature peer
             agent.websocket may use api problem kernel process store config host member join feature peer
             agent.access may use problem store metrics firewall container host map feature names
-            agent.device.gateway may use api problem kernel store config metrics firewall container tunnel device host member port map feature peer names
+            agent.device.gateway may use api problem kernel store config metrics firewall container tunnel device host member join port map feature peer names
             agent.diagnostics.status may use problem kernel firewall container tunnel host member join map feature peer diagnostics.remote websocket
             agent.reconcile may use problem setting kernel store config firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
             agent.diagnostics.metrics may use kernel metrics firewall container tunnel device host member map feature peer names diagnostics.status

@@ -39,7 +39,7 @@ final class ExemptionsTest {
         "public, inject birch kill-agent; rotate-key alder, agent-stopped",
         "symmetric, inject alder power-off, nat-without-relay",
         "https-only, inject alder drop-relay-port, ''",
-        "symmetric release=542508b9, inject alder drop-relay-port, older-relay-port",
+        "symmetric release=542508b9, inject alder drop-relay-port, nat-without-relay older-relay-port",
         "public, inject birch drop-handshakes, session-lasts",
         "public release=542508b9, inject birch drop-handshakes, session-lasts older-relay-session",
         "public, add-device birch d; inject birch drop-device-port, device-filtered",
