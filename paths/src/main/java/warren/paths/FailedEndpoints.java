@@ -225,6 +225,13 @@ final class FailedEndpoints {
         }
     }
 
+    /// Allows the next trial now, except at endpoints whose filter is seen.
+    void endBackoff(PathTime now) {
+        lastFailureAt = now.plus(-Timings.RETRY_PAUSES.getFirst());
+        shortened = true;
+        cleared = null;
+    }
+
     /// Forgets old failures, and returns true once for each backoff that has ended.
     boolean takeRetry(PathTime now) {
         if (count == 0) {

@@ -208,6 +208,8 @@ final class Peer {
     /// @param vxlanAt when VXLAN probes may start
     void update(Topology next, PeerEndpoints nextEndpoints, PathTime vxlanAt, PathTime now) {
         if (!nextEndpoints.trusted().equals(endpoints.trusted())) {
+            // VXLAN needs the tunnel on the trusted subnet, and the user is waiting for that.
+            path.failed().endBackoff(now);
             path.retrySoon(now);
         }
         topology = next;

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.paths;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.paths.Times.ZERO;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
+
+class PeerTest {
+    private static final Endpoint LAN = Endpoint.of(IpAddress.parse("10.0.0.2"), 51820);
+
+    @Test
+    void trustingASubnetEndsTheBackoffOfItsEndpoint() {
+        NodeId id = new NodeId(0, 2);
+        PeerEndpoints before = Topologies.member(id, List.of(LAN), List.of());
+        Topology topology = Topologies.of(new NodeId(0, 1), IpAddress.v4(1), List.of(), List.of());
+        Peer peer = new Peer(topology, before, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        peer.path().leftFailing(LAN, TunnelHealth.FILTERED, ZERO);
+        peer.update(topology, before, ZERO, ZERO);
+        assertFalse(peer.path().failed().mayTry(LAN, false, ZERO));
+
+        List<IpAddress> trusted = List.of(LAN.address());
+        peer.update(
+                topology,
+                new PeerEndpoints(id, true, List.of(LAN), trusted, null, List.of(), false, true),
+                ZERO,
+                ZERO);
+
+        assertTrue(peer.path().failed().mayTry(LAN, false, ZERO));
+    }
+}
