@@ -97,7 +97,10 @@ final class FailureDetector {
         Ping sent = timed.get(number);
         if (sent != null && sent.target == from) {
             timed.remove(number);
-            from.link().ackTook(nowNanos - sent.sentNanos);
+            long allowanceNanos = from.link().ackArrived(sent.sentNanos, nowNanos);
+            if (from.suspicion != null) {
+                from.suspicion.allowanceNanos = allowanceNanos;
+            }
         }
         Ping ping = probes.remove(number);
         if (ping != null) {

@@ -125,9 +125,10 @@ final class MemberEntry {
         return link == null || link.newest == 0 ? Secrets.announcedTag(this) : link.newest;
     }
 
-    /// See [PeerLink#allowanceNanos].
+    /// [PeerLink#allowanceNanos], or more after a slow ACK during the running suspicion.
     long allowanceNanos() {
-        return link == null ? 0 : link.allowanceNanos();
+        long forLink = link == null ? 0 : link.allowanceNanos();
+        return Math.max(forLink, suspicion == null ? 0 : suspicion.allowanceNanos);
     }
 
     OptionalLong unansweredSince(long nowNanos) {

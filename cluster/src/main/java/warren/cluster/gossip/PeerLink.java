@@ -23,6 +23,9 @@ final class PeerLink {
     /// See [#allowanceNanos].
     private long allowanceNanos;
 
+    /// When the first of the latest series of slow ACKs arrived; empty if the last ACK was timely.
+    private OptionalLong slowSinceNanos = OptionalLong.empty();
+
     /// The number of our pings since the peer's last ACK, and when the first and the last of them
     /// were sent.
     private int unanswered;
@@ -73,15 +76,31 @@ final class PeerLink {
         unanswered = 0;
     }
 
-    /// Notes the round trip of any ping that the peer has answered itself, however late.
-    void ackTook(long nanos) {
-        if (nanos <= GossipLayout.MAX_ROUND_TRIP) {
-            allowanceNanos = nanos > GossipLayout.DIRECT_TIMEOUT ? 2 * nanos : 0;
+    /// Notes the peer's own ACK to any ping, however late. Pings that have waited for a handshake
+    /// are answered late too, but all at once. So the link counts as slow only when a ping that was
+    /// sent after a slow ACK is slow again.
+    ///
+    /// @return the allowance that this ACK alone would justify
+    long ackArrived(long sentNanos, long nowNanos) {
+        long nanos = nowNanos - sentNanos;
+        if (nanos > GossipLayout.MAX_ROUND_TRIP) {
+            return 0;
         }
+        if (nanos <= GossipLayout.DIRECT_TIMEOUT) {
+            slowSinceNanos = OptionalLong.empty();
+            allowanceNanos = 0;
+            return 0;
+        }
+        if (slowSinceNanos.isEmpty()) {
+            slowSinceNanos = OptionalLong.of(nowNanos);
+        } else if (sentNanos - slowSinceNanos.getAsLong() > 0) {
+            allowanceNanos = 2 * nanos;
+        }
+        return 2 * nanos;
     }
 
-    /// How much longer than usual the peer's probes and suspicions last, because its latest ACK was
-    /// slow. A full queue on the way delays a refutation as much as an ACK, and may drop some.
+    /// How much longer than usual the peer's probes and suspicions last, because its link is slow.
+    /// A full queue on the way delays a refutation as much as an ACK, and may drop some.
     long allowanceNanos() {
         return allowanceNanos;
     }

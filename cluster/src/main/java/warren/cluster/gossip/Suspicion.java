@@ -17,7 +17,10 @@ final class Suspicion {
     /// FORGOTTEN here too when the suspicion expires.
     boolean forgotten;
 
-    /// How far the deadline was postponed because of the node's [PeerLink#allowanceNanos].
+    /// The allowance for a slow ACK that has arrived during this suspicion.
+    long allowanceNanos;
+
+    /// How far the deadline was postponed because of [MemberEntry#allowanceNanos].
     long postponedNanos;
 
     /// The first accuser, then the nodes that confirmed the suspicion. An array takes less memory
