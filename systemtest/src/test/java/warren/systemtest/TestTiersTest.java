@@ -142,7 +142,7 @@ final class TestTiersTest {
     @ParameterizedTest
     @CsvSource({
         "docker, new Docker(Cluster)?[(]",
-        "scalable, \"warren[.](seeds|agents|paths|megabytes|containers|nodes|lookups|rotations|updates|restarts|bulkSeconds)|Variants[.]of"
+        "scalable, \"warren[.](seeds|agents|paths[^.]|megabytes|containers|nodes|lookups|rotations|updates|restarts|bulkSeconds)|Variants[.]of"
     })
     void classesHaveTheTagOfTheProfileThatAffectsThem(String tag, String use) {
         String untagged =
