@@ -14,30 +14,10 @@ import warren.net.Endpoint;
 /// usually affects all of a peer's endpoints, so they share one backoff. While
 /// [FilterWatch] sees the filter on an endpoint, that endpoint gets no trial at all.
 final class FailedEndpoints {
-    /// After this many tests without any reply, an endpoint is taken to be gone.
-    private static final int SILENT_TESTS = 3;
-
-    /// The limit for an endpoint with heavy loss, where three silent tests happen by chance.
-    private static final int LOSSY_SILENT_TESTS = 6;
-
     private static final class Failure {
+        private final FilterEvidence evidence = new FilterEvidence();
         private PathTime failedAt;
         private boolean repaired;
-
-        /// False once a shortened backoff was in vain, until [FilterWatch] detects the filter.
-        private boolean detectable = true;
-
-        /// How many of [FilterWatch]'s tests in a row got no reply at all.
-        private int silentTests;
-
-        /// Whether such silence has had its chance to shorten a backoff.
-        private boolean expired;
-
-        /// Whether the endpoint lost packets at random. Lost probes then show no filter.
-        private boolean lossy;
-
-        /// The filter that [FilterWatch] sees; null if it sees none.
-        private @Nullable TunnelHealth filter;
 
         /// When the endpoint last failed, or last showed its filter.
         private PathTime evidentAt;
@@ -82,8 +62,7 @@ final class FailedEndpoints {
         }
         failure.failedAt = now;
         failure.evidentAt = now;
-        failure.lossy = reason.blamesPath() ? reason == TunnelHealth.LOSSY : failure.lossy;
-        failure.filter = failure.lossy ? null : failure.filter;
+        failure.evidence.checkFailed(reason);
         failure.repaired = false;
         lastFailureAt = now;
         retried = false;
@@ -104,10 +83,7 @@ final class FailedEndpoints {
         Failure failure = failures.get(endpoint);
         if (failure != null) {
             failure.repaired = true;
-            failure.detectable = true;
-            failure.silentTests = 0;
-            failure.expired = false;
-            failure.filter = null;
+            failure.evidence.checkPassed();
         }
     }
 
@@ -136,7 +112,7 @@ final class FailedEndpoints {
         if (isEmpty()) {
             return true;
         }
-        if (failure != null && failure.filter != null) {
+        if (failure != null && failure.evidence.filter() != null) {
             return false;
         }
         boolean othersTurn = cleared != null && !cleared.equals(endpoint);
@@ -161,34 +137,34 @@ final class FailedEndpoints {
         List<Endpoint> watched = new ArrayList<>();
         failures.forEach(
                 (endpoint, failure) -> {
-                    boolean mayHold = !failure.lossy && wanted.test(endpoint);
+                    boolean mayHold = failure.evidence.mayShowFilter() && wanted.test(endpoint);
                     if (!failure.repaired
                             && ((waiting && count > 1)
-                                    || (mayHold && (waiting || failure.filter != null)))) {
+                                    || (mayHold
+                                            && (waiting || failure.evidence.filter() != null)))) {
                         watched.add(endpoint);
                     }
                 });
         return watched;
     }
 
-    /// Notes the filter that tests show on an endpoint, or with null that they no longer show one.
-    void setFilter(Endpoint endpoint, @Nullable TunnelHealth filter, PathTime now) {
-        Failure failure = failures.get(endpoint);
-        if (failure == null || failure.repaired) {
+    /// @param filter null if tests no longer show a filter
+    private void setFilter(Failure failure, @Nullable TunnelHealth filter, PathTime now) {
+        if (failure.repaired) {
             return;
         }
-        TunnelHealth next = failure.lossy ? null : filter;
-        if (next != null) {
+        TunnelHealth before = failure.evidence.filter();
+        failure.evidence.setFilter(filter);
+        if (failure.evidence.filter() != null) {
             failure.evidentAt = now;
-        } else if (failure.filter != null) {
+        } else if (before != null) {
             retried = false; // the backoff may have ended long ago
         }
-        failure.filter = next;
     }
 
     /// Notes that no endpoint is watched for its filter any more.
     void forgetFilters(PathTime now) {
-        failures.keySet().forEach(endpoint -> setFilter(endpoint, null, now));
+        failures.values().forEach(failure -> setFilter(failure, null, now));
     }
 
     /// Notes that not even a plain probe was answered. The endpoint may be a NAT mapping that has
@@ -197,29 +173,31 @@ final class FailedEndpoints {
     /// @param mayHaveExpired false if the endpoint is known to be permanent
     void unanswered(Endpoint endpoint, boolean mayHaveExpired, PathTime now) {
         Failure failure = failures.get(endpoint);
-        if (failure != null
-                && ++failure.silentTests >= (failure.lossy ? LOSSY_SILENT_TESTS : SILENT_TESTS)) {
-            setFilter(endpoint, null, now);
-            shortened |= mayHaveExpired && !failure.expired;
-            failure.expired = true;
+        if (failure != null && failure.evidence.unanswered()) {
+            setFilter(failure, null, now);
+            shortened |= failure.evidence.useSilence() && mayHaveExpired;
         }
     }
 
     /// Notes that [DisguisedProbe]s to an endpoint were lost, while another probe passed.
-    void probesLost(Endpoint endpoint) {
+    ///
+    /// @param filter the filter that the loss points to; null if the loss looks random
+    void probesLost(Endpoint endpoint, @Nullable TunnelHealth filter, PathTime now) {
         Failure failure = failures.get(endpoint);
         if (failure != null) {
-            failure.detectable = true;
-            failure.silentTests = 0;
+            failure.evidence.probesLost();
+            setFilter(failure, filter, now);
         }
     }
 
-    /// Notes that they were answered. The filter may just not match them, so this shortens only
-    /// one backoff until they are lost again.
-    void filterGone(Endpoint endpoint) {
+    /// Notes that all probes of a test were answered, which may shorten the backoff.
+    void probesAnswered(Endpoint endpoint, PathTime now) {
         Failure failure = failures.get(endpoint);
-        if (failure != null && failure.detectable) {
-            failure.detectable = false;
+        if (failure == null) {
+            return;
+        }
+        setFilter(failure, null, now);
+        if (failure.evidence.useReplies()) {
             shortened = true;
             cleared = endpoint;
         }
@@ -251,8 +229,9 @@ final class FailedEndpoints {
             return null;
         }
         for (Failure failure : failures.values()) {
-            if (failure.filter != null) {
-                return failure.filter;
+            TunnelHealth filter = failure.evidence.filter();
+            if (filter != null) {
+                return filter;
             }
         }
         return now.since(retryAt()) < Timings.RETRY_WINDOW ? confirmed : null;

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
-import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
 /// Watches the filter on a direct path that has failed. It sends [DisguisedProbe]s, which unlike a
@@ -15,36 +14,9 @@ final class FilterWatch {
     /// All of these must be answered, so that a path with heavy loss does not pass by chance.
     private static final int DATA_PROBES = 8;
 
-    /// A test also has a plain probe, and one that resembles a handshake.
-    private static final int PROBES = DATA_PROBES + 2;
-
-    private static final class Test {
-        private final Peer peer;
-        private final Endpoint endpoint;
-        private int replies;
-        private int dataReplies;
-        private boolean handshakeAnswered;
-
-        Test(Peer peer, Endpoint endpoint) {
-            this.peer = peer;
-            this.endpoint = endpoint;
-        }
-
-        /// The filter that the replies point to; null if packets of every kind have passed.
-        @Nullable TunnelHealth filter() {
-            if (!peer.endpoints().answersDisguisedProbes()) {
-                return null;
-            }
-            if (!handshakeAnswered) {
-                return TunnelHealth.FILTERED;
-            }
-            return dataReplies == 0 ? TunnelHealth.SMALL_ONLY : null;
-        }
-    }
-
     private final PathRequests requests;
-    private final Queue<Test> waiting = new ArrayDeque<>();
-    private @Nullable Test running;
+    private final Queue<FilterTest> waiting = new ArrayDeque<>();
+    private @Nullable FilterTest running;
     private PathTime testAt;
     private PathTime periodAt;
 
@@ -59,12 +31,11 @@ final class FilterWatch {
             return;
         }
         if (running != null) {
-            FailedEndpoints failed = running.peer.path().failed();
-            if (running.replies > 0) {
-                failed.probesLost(running.endpoint);
-                failed.setFilter(running.endpoint, running.filter(), now);
+            FailedEndpoints failed = running.peer().path().failed();
+            if (running.isSilent()) {
+                failed.unanswered(running.endpoint(), mayHaveExpired(running), now);
             } else {
-                failed.unanswered(running.endpoint, mayHaveExpired(running), now);
+                failed.probesLost(running.endpoint(), running.filter(), now);
             }
             running = null;
         }
@@ -72,22 +43,18 @@ final class FilterWatch {
             periodAt = now.plus(Timings.FILTER_TEST_PAUSE);
             peers.forEach(peer -> enqueue(peer, now));
         }
-        Test test = waiting.poll();
+        FilterTest test = waiting.poll();
         if (test != null) {
-            send(test, Probe.LENGTH);
-            send(test, ProbeLengths.HANDSHAKE);
-            for (int i = 0; i < DATA_PROBES; i++) {
-                send(test, ProbeLengths.DATA);
-            }
+            test.send(requests::probe, repliedAt -> replied(test, repliedAt));
             running = test;
             testAt = now.plus(Timings.FILTER_TEST);
         }
     }
 
     /// A peer without NAT keeps the endpoints in its record, so their silence means loss.
-    private static boolean mayHaveExpired(Test test) {
-        PeerEndpoints known = test.peer.endpoints();
-        return !known.relays().isEmpty() || !known.direct().contains(test.endpoint);
+    private static boolean mayHaveExpired(FilterTest test) {
+        PeerEndpoints known = test.peer().endpoints();
+        return !known.relays().isEmpty() || !known.direct().contains(test.endpoint());
     }
 
     private void enqueue(Peer peer, PathTime now) {
@@ -104,26 +71,17 @@ final class FilterWatch {
         }
         for (Endpoint endpoint : path.failed().toWatch(it -> used && path.wouldPrefer(it), now)) {
             if (peer.endpoints().alive() && peer.kind(endpoint).isDirectUdp()) {
-                waiting.add(new Test(peer, endpoint));
+                waiting.add(new FilterTest(peer, endpoint, 1, DATA_PROBES));
             }
         }
     }
 
-    private void send(Test test, int length) {
-        requests.probe(
-                test.peer,
-                test.endpoint,
-                length,
-                (_, now) -> {
-                    test.dataReplies += length == ProbeLengths.DATA ? 1 : 0;
-                    test.handshakeAnswered |= length == ProbeLengths.HANDSHAKE;
-                    if (test.equals(running) && ++test.replies == PROBES) {
-                        running = null;
-                        test.peer.path().failed().setFilter(test.endpoint, null, now);
-                        test.peer.path().failed().filterGone(test.endpoint);
-                    }
-                    return false;
-                });
+    private boolean replied(FilterTest test, PathTime now) {
+        if (test.equals(running) && test.isComplete()) {
+            running = null;
+            test.peer().path().failed().probesAnswered(test.endpoint(), now);
+        }
+        return false;
     }
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.paths;
 
-import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 
 /// Finds out whether this node cannot use an entry point's relay over UDP, although the tunnel to
@@ -99,29 +98,21 @@ final class RelayObstacles {
         }
     }
 
-    /// The plain probe comes last, so that its reply arrives after any other.
     private void testHandshakes(Endpoint tunnel, PathTime now) {
         testAt = now.plus(Timings.FILTER_TEST_PAUSE);
-        for (int i = 0; i < HANDSHAKE_PROBES; i++) {
-            outbox.probe(
-                    peer,
-                    tunnel,
-                    ProbeLengths.HANDSHAKE,
-                    (_, _) -> {
-                        filteredTests = -1;
-                        return false;
-                    });
+        FilterTest test = new FilterTest(peer, tunnel, HANDSHAKE_PROBES, 0);
+        test.send(outbox::probe, repliedAt -> replied(test, repliedAt));
+    }
+
+    private boolean replied(FilterTest test, PathTime now) {
+        if (test.filter() == null) {
+            filteredTests = 0;
+            return false;
         }
-        outbox.probe(
-                peer,
-                tunnel,
-                Probe.LENGTH,
-                (_, repliedAt) -> {
-                    if (++filteredTests > 0 && filteredTests < TESTS) {
-                        testAt = repliedAt.plus(Timings.ENTRY_PROBE);
-                    }
-                    return filteredTests > 0;
-                });
+        if (++filteredTests < TESTS) {
+            testAt = now.plus(Timings.ENTRY_PROBE);
+        }
+        return true;
     }
 
     /// Notes that the relay has answered a registration over UDP.

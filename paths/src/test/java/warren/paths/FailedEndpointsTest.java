@@ -44,7 +44,7 @@ class FailedEndpointsTest {
     void theEndpointWhoseFilterIsGoneIsRetriedFirst() {
         failed.failed(IPV4, FILTERED, false, at(0));
         failed.failed(IPV6, FILTERED, true, at(20));
-        failed.filterGone(IPV6);
+        failed.probesAnswered(IPV6, at(25));
         assertTrue(failed.takeRetry(at(35)));
         assertTrue(failed.mayTry(IPV6, false, at(35)));
         assertFalse(failed.mayTry(IPV4, false, at(35)));
@@ -63,7 +63,7 @@ class FailedEndpointsTest {
         failed.failed(IPV4, FILTERED, false, at(0));
         for (int start : new int[] {20, 100}) {
             failed.failed(IPV4, FILTERED, true, at(start));
-            failed.probesLost(IPV4);
+            failed.probesLost(IPV4, null, at(start));
             for (int test = 0; test < 3; test++) {
                 failed.unanswered(IPV4, true, at(start));
             }
@@ -76,7 +76,7 @@ class FailedEndpointsTest {
         failed.failed(IPV4, FILTERED, false, at(0));
         assertTrue(isShortened(20));
         assertFalse(isShortened(40));
-        failed.probesLost(IPV4);
+        failed.probesLost(IPV4, null, at(55));
         assertTrue(isShortened(60));
         failed.passed(IPV4);
         assertTrue(isShortened(80));
@@ -84,7 +84,7 @@ class FailedEndpointsTest {
 
     private boolean isShortened(int seconds) {
         failed.failed(IPV4, FILTERED, true, at(seconds));
-        failed.filterGone(IPV4);
+        failed.probesAnswered(IPV4, at(seconds));
         return failed.mayTry(IPV4, false, at(seconds + 15));
     }
 
@@ -110,7 +110,7 @@ class FailedEndpointsTest {
     void anEarlyTrialThatThePeerEndsFirstKeepsTheReportedFault() {
         failed.failed(IPV4, FILTERED, false, at(0));
         failed.failed(IPV4, FILTERED, true, at(17));
-        failed.filterGone(IPV4);
+        failed.probesAnswered(IPV4, at(75));
         failed.failed(IPV4, SILENT, true, at(80));
         assertEquals(FILTERED, failed.confirmed(at(81)));
     }
@@ -136,14 +136,14 @@ class FailedEndpointsTest {
     @Test
     void aFilterThatIsSeenPreventsRetriesHoweverLongItLasts() {
         failed.failed(IPV4, FILTERED, false, at(0));
-        failed.setFilter(IPV4, FILTERED, at(1000));
+        failed.probesLost(IPV4, FILTERED, at(1000));
         boolean _ = failed.takeRetry(at(1001));
 
         assertFalse(failed.mayTry(IPV4, false, at(1001)));
         assertEquals(FILTERED, failed.confirmed(at(1001)));
         assertTrue(failed.mayTry(IPV4, true, at(1001)), "nothing works");
 
-        failed.setFilter(IPV4, null, at(1005));
+        failed.probesLost(IPV4, null, at(1005));
         assertTrue(failed.takeRetry(at(1005)));
         assertTrue(failed.mayTry(IPV4, false, at(1005)));
     }
@@ -152,7 +152,7 @@ class FailedEndpointsTest {
     @Test
     void heavyLossReplacesAFilter() {
         failed.failed(IPV4, FILTERED, false, at(0));
-        failed.setFilter(IPV4, FILTERED, at(5));
+        failed.probesLost(IPV4, FILTERED, at(5));
 
         failed.failed(IPV4, TunnelHealth.LOSSY, false, at(10));
 

@@ -52,7 +52,7 @@ class FilterWatchTest {
         Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
         FailedEndpoints failed = peer.path().failed();
         failed.failed(FAILED, TunnelHealth.FILTERED, false, ZERO);
-        failed.setFilter(FAILED, TunnelHealth.FILTERED, ZERO);
+        failed.probesLost(FAILED, TunnelHealth.FILTERED, ZERO);
         List<Endpoint> probed = new ArrayList<>();
         PathFinder.Outbox outbox =
                 (_, to, _, _) -> {
