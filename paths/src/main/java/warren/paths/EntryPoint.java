@@ -96,7 +96,7 @@ final class EntryPoint {
     }
 
     private Endpoint loopback() {
-        return Loopback.Role.TUNNEL.endpoint(peer.id().low());
+        return peer.endpoints().overWebSocket();
     }
 
     /// Notes a probe reply from this endpoint.
@@ -132,12 +132,11 @@ final class EntryPoint {
     /// Sends the probes and starts the test that are due.
     ///
     /// @param alive how many of the peers are alive
-    /// @param cutOff how many of them run, but are unreachable
     /// @param watched whether some peer has just stopped answering
-    void run(Collection<Peer> peers, int alive, int cutOff, boolean watched, PathTime now) {
+    void run(Collection<Peer> peers, PeerSurvey survey, int alive, boolean watched, PathTime now) {
         neededAsRelay = peer.path().kind() == PathKind.RELAY && hasUnreachableClient(peers);
-        boolean relaying = isRelaying(peers);
-        obstacles.run(cutOff > (peer.summary().cutOff() ? 1 : 0), relaying, now);
+        boolean relaying = survey.loopbacks().contains(Loopback.relayOf(loopback()));
+        obstacles.run(survey.cutOff() > (peer.summary().cutOff() ? 1 : 0), relaying, now);
         // The connection takes seconds, so it is prepared while the check runs to its end.
         boolean needed =
                 needsConnection() || obstacles.isPortSilent() || peer.health().isFailingCheck();
@@ -163,11 +162,6 @@ final class EntryPoint {
         return peers.stream()
                 .filter(it -> it.endpoints().alive() && it.health().health().isFailure())
                 .anyMatch(it -> it.endpoints().relays().contains(peer.id()));
-    }
-
-    private boolean isRelaying(Collection<Peer> peers) {
-        Endpoint relay = Loopback.relayOf(loopback());
-        return peers.stream().anyMatch(it -> relay.equals(it.path().current()));
     }
 
     private void probe(boolean watched, PathTime now) {

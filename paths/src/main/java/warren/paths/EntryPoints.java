@@ -42,8 +42,7 @@ final class EntryPoints {
     private List<NodeId> ownRelays = List.of();
     private boolean searching;
     private int livePeers;
-    private int failing;
-    private int cutOff;
+    private PeerSurvey survey = PeerSurvey.NONE;
     private PathTime alertUntil;
 
     EntryPoints(Outbox outbox, Relays relays, PathTime now) {
@@ -137,7 +136,7 @@ final class EntryPoints {
         }
         searchSpares(peers, now);
         for (EntryPoint entry : entries.values()) {
-            entry.run(peers, livePeers, cutOff, now.isBefore(alertUntil), now);
+            entry.run(peers, survey, livePeers, now.isBefore(alertUntil), now);
             if (entry.isConnected()) {
                 connected.add(entry.peer().id());
             }
@@ -177,12 +176,11 @@ final class EntryPoints {
     }
 
     private void noteFailures(Collection<Peer> peers, PathTime now) {
-        int count = (int) peers.stream().filter(Peer::isFailing).count();
-        if (count > failing) {
+        PeerSurvey next = PeerSurvey.of(peers);
+        if (next.failing() > survey.failing()) {
             alertUntil = now.plus(Timings.ENTRY_WATCH);
         }
-        failing = count;
-        cutOff = (int) peers.stream().filter(it -> it.summary().cutOff()).count();
+        survey = next;
     }
 
     private static boolean provesUdp(Peer peer) {

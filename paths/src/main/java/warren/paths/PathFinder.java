@@ -23,7 +23,6 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PeerState;
 import warren.net.port.FixedPorts;
-import warren.net.port.Loopback;
 
 /// Holds the [Peer]s. Sends the probes that they and the [Relays] want, delivers the replies and
 /// builds the [PathSnapshot].
@@ -140,7 +139,7 @@ final class PathFinder {
         NodeId id = member.id();
         member.direct().forEach(at -> relayEndpoints.add(id, at, member.alive()));
         if (member.entryPoint()) {
-            relayEndpoints.add(id, Loopback.Role.TUNNEL.endpoint(id.low()), member.alive());
+            relayEndpoints.add(id, member.overWebSocket(), member.alive());
         }
         Endpoint current = state == null ? null : state.endpoint();
         if (current != null && !member.direct().contains(current)) {

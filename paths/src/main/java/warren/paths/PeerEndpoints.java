@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
+import warren.net.port.Loopback;
 
 /// Where a member may be reached, according to its record. Immutable.
 ///
@@ -24,4 +25,9 @@ public record PeerEndpoints(
         @Nullable IpAddress vxlan,
         List<NodeId> relays,
         boolean entryPoint,
-        boolean answersDisguisedProbes) {}
+        boolean answersDisguisedProbes) {
+    /// The endpoint on this host that leads to the member's tunnel over WebSocket.
+    Endpoint overWebSocket() {
+        return Loopback.Role.TUNNEL.endpoint(id.low());
+    }
+}

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.net.Endpoint;
-import warren.net.port.Loopback;
 import warren.paths.Peer.Summary;
 
 /// Selects the relays that this node registers with, announces and uses for each peer.
@@ -49,10 +48,10 @@ final class RelaySelector {
 
     /// The entry points whose relays answer over WebSocket, but not at their UDP port.
     Set<NodeId> closedPorts() {
-        return peers.values().stream()
+        return usable.keySet().stream()
+                .flatMap(id -> Stream.ofNullable(peers.get(id)))
                 .filter(it -> it.summary().relayPort() == RelayPort.CLOSED)
                 .map(Peer::id)
-                .filter(usable::containsKey)
                 .collect(Collectors.toSet());
     }
 
@@ -127,7 +126,7 @@ final class RelaySelector {
             if (relay.isDirect() && relay.kind() != PathKind.WEBSOCKET_CLIENT) {
                 Endpoint tunnel = Objects.requireNonNull(relay.at());
                 if (relay.relayPort() != RelayPort.OPEN) {
-                    tunnel = Loopback.Role.TUNNEL.endpoint(each.low());
+                    tunnel = peer.endpoints().overWebSocket();
                     overWebSocket.add(each);
                 }
                 at.put(each, endpoints.add(each, tunnel, peer.endpoints().alive()));
