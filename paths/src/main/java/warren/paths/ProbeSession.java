@@ -15,6 +15,7 @@ import warren.cluster.probe.MtuSearch;
 import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
 import warren.net.Endpoint;
+import warren.net.IpAddress;
 import warren.net.PublicKey;
 import warren.wireguard.ReplayWindow;
 
@@ -29,11 +30,17 @@ final class ProbeSession {
     private static final int V4_HEADERS = 28;
     private static final int V6_HEADERS = 48;
 
+    private record Parked(IpAddress address, MtuSearch search) {}
+
     private PublicKey publicKey;
     private ProbeKey key;
     private ReplayWindow seen = new ReplayWindow();
     private @Nullable Endpoint endpoint;
     private MtuSearch search = new MtuSearch();
+
+    /// The address that the peer had before, and its search. On a lossy path, the tunnel may
+    /// alternate between the peer's IPv4 and IPv6 addresses faster than a search can finish.
+    private @Nullable Parked parked;
 
     /// The sizes of the unanswered probes, by counter.
     private final Map<Long, Integer> pending = new HashMap<>();
@@ -66,8 +73,14 @@ final class ProbeSession {
     ///     then counts as busy
     /// @param underlay gives the MTU of the first hop
     void observe(Endpoint at, long sentBytes, boolean uncounted, Underlay underlay, PathTime now) {
-        if (endpoint == null || !at.address().equals(endpoint.address())) {
-            search = new MtuSearch();
+        if (endpoint != null && !at.address().equals(endpoint.address())) {
+            Parked earlier = parked;
+            parked = new Parked(endpoint.address(), search);
+            search =
+                    earlier != null && earlier.address.equals(at.address())
+                            ? earlier.search
+                            : new MtuSearch();
+            pending.clear();
         }
         endpoint = at;
         boolean sending = sentBytes - windowBytes > IDLE_BYTES;

@@ -68,4 +68,21 @@ class ProberTest {
         assertTrue(first.get() && second.get());
         assertFalse(session.expectReply(4).get());
     }
+
+    @Test
+    void aPeerThatAlternatesBetweenTwoAddressesKeepsTheMtuOfEach() {
+        Endpoint other = Endpoint.of(IpAddress.v4(3), 51820);
+        Underlay underlay =
+                Topologies.of(new NodeId(0, 1), IpAddress.v4(1), List.of(), List.of()).underlay();
+        var session = new ProbeSession(PUBLIC, null, ZERO);
+        session.observe(AT, 1_000_000, false, underlay, ZERO);
+        session.requests(1, ZERO, 0).forEach(probe -> session.answered(probe, ZERO));
+        assertEquals(List.of(), session.requests(10, ZERO, 0));
+        assertEquals(1500, session.mtu());
+
+        session.observe(other, 1_000_000, false, underlay, ZERO);
+        assertEquals(0, session.mtu(), "the other address has not been measured");
+        session.observe(AT, 1_000_000, false, underlay, ZERO);
+        assertEquals(1500, session.mtu());
+    }
 }
