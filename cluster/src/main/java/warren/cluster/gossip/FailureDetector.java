@@ -36,7 +36,9 @@ final class FailureDetector {
     private final Timers timers;
     private final RandomGenerator random;
     private final Outbox outbox;
-    private final Map<Integer, Ping> probes = new HashMap<>();
+
+    /// The targets of the running probes, by ping number.
+    private final Map<Integer, MemberEntry> probes = new HashMap<>();
 
     /// Our latest pings, whether or not they belong to a probe that is still running.
     private final Map<Integer, Ping> timed = BoundedMap.byAge(GossipLayout.TIMED_PINGS);
@@ -70,9 +72,13 @@ final class FailureDetector {
 
     /// Sends a ping without waiting for the answer, to open the path and to exchange updates.
     void ping(MemberEntry entry) {
-        entry.link().pingSent(timers.now());
-        timed.put(++lastNumber, new Ping(entry, timers.now()));
-        sender.sendWithUpdates(entry, GossipLayout.PING, lastNumber, new WireWriter(64));
+        ping(entry, ++lastNumber, timers.now());
+    }
+
+    private void ping(MemberEntry entry, int number, long nowNanos) {
+        entry.link().pingSent(nowNanos);
+        timed.put(number, new Ping(entry, nowNanos));
+        sender.sendWithUpdates(entry, GossipLayout.PING, number, new WireWriter(64));
     }
 
     /// Sends a node our view of its state, so that it can refute. Rate-limited.
@@ -94,21 +100,19 @@ final class FailureDetector {
 
     void onAck(MemberEntry from, int number, long nowNanos) {
         from.link().ackReceived();
+        MemberEntry target = probes.remove(number);
         Ping sent = timed.get(number);
         if (sent != null && sent.target == from) {
             timed.remove(number);
-            long allowanceNanos = from.link().ackArrived(sent.sentNanos, nowNanos);
+            long allowanceNanos = from.link().ackArrived(sent.sentNanos, target != null, nowNanos);
             if (from.suspicion != null) {
                 from.suspicion.allowanceNanos = allowanceNanos;
             }
         }
-        Ping ping = probes.remove(number);
-        if (ping != null) {
-            MemberEntry target = ping.target;
+        if (target != null) {
             ownState.improveHealth();
             if (target == from) {
                 from.link().missed = 0;
-                from.link().roundTripNanos = nowNanos - ping.sentNanos;
             } else if (++target.link().missed % MISSES_PER_RECOVERY == 2) {
                 outbox.on(new GossipEvent.RecoveryDue(target.record));
             }
@@ -203,20 +207,16 @@ final class FailureDetector {
 
     private void probe(MemberEntry target, long nowNanos) {
         int number = ++lastNumber;
-        Ping ping = new Ping(target, nowNanos);
-        probes.put(number, ping);
-        timed.put(number, ping);
-        target.link().pingSent(nowNanos);
+        probes.put(number, target);
         long timeout =
                 GossipLayout.PROBE_TIMEOUT * (1 + ownState.health()) + target.allowanceNanos();
         timers.at(nowNanos + GossipLayout.DIRECT_TIMEOUT, (_, _) -> probeIndirectly(number));
         timers.at(nowNanos + timeout, (now, late) -> onProbeTimeout(number, now, late));
-        sender.sendWithUpdates(target, GossipLayout.PING, number, new WireWriter(64));
+        ping(target, number, nowNanos);
     }
 
     private void probeIndirectly(int number) {
-        Ping ping = probes.get(number);
-        MemberEntry target = ping == null ? null : ping.target;
+        MemberEntry target = probes.get(number);
         if (target == null || isGone(target)) {
             return;
         }
@@ -229,8 +229,7 @@ final class FailureDetector {
     }
 
     private void onProbeTimeout(int number, long nowNanos, long lateNanos) {
-        Ping ping = probes.remove(number);
-        MemberEntry target = ping == null ? null : ping.target;
+        MemberEntry target = probes.remove(number);
         if (target == null || lateNanos > GossipLayout.STALL_THRESHOLD || isGone(target)) {
             return;
         }

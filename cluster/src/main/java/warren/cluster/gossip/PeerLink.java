@@ -80,9 +80,11 @@ final class PeerLink {
     /// are answered late too, but all at once. So the link counts as slow only when a ping that was
     /// sent after a slow ACK is slow again.
     ///
+    /// @param endsProbe whether the ping belongs to a probe that is still running
     /// @return the allowance that this ACK alone would justify
-    long ackArrived(long sentNanos, long nowNanos) {
+    long ackArrived(long sentNanos, boolean endsProbe, long nowNanos) {
         long nanos = nowNanos - sentNanos;
+        roundTripNanos = endsProbe ? nanos : roundTripNanos;
         if (nanos > GossipLayout.MAX_ROUND_TRIP) {
             return 0;
         }
