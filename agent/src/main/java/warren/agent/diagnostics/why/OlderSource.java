@@ -17,8 +17,8 @@ record OlderSource(WhyRequests requests, Member older) {
 
     /// An older agent has fixed timeouts, so it can report a failure on a busy host or a slow path.
     /// Such a report needs a confirmation, unless the destination's node is silent here too.
-    PathState checkPath(Connection connection) throws IOException {
-        PathState path = ask(connection);
+    PathInspection checkPath(Connection connection) throws IOException {
+        PathInspection path = ask(connection);
         Member destination = connection.to().node();
         if (path.fault() == null
                 || (destination != null
@@ -33,7 +33,7 @@ record OlderSource(WhyRequests requests, Member older) {
     }
 
     /// An older agent checks only the path between two addresses.
-    private PathState ask(Connection connection) throws IOException {
+    private PathInspection ask(Connection connection) throws IOException {
         String to =
                 Objects.toString(
                         connection.to().address(),
@@ -41,7 +41,7 @@ record OlderSource(WhyRequests requests, Member older) {
         WhyRequests.Response response = requests.send(older, connection.from(), to);
         return response.detail() == null
                 ? response.path()
-                : PathState.fromOlder(older.record().name(), response.detail());
+                : PathInspection.fromOlder(older.record().name(), response.detail());
     }
 
     /// Estimates the round trip between two nodes from this node's round trips to both.
@@ -57,7 +57,8 @@ record OlderSource(WhyRequests requests, Member older) {
     }
 
     /// Lets the destination's node test the tunnel, with timeouts that follow the round trip.
-    private PathState retest(PathState path, @Nullable Member destination) throws IOException {
+    private PathInspection retest(PathInspection path, @Nullable Member destination)
+            throws IOException {
         if (destination != null && !destination.record().supports(Capability.CONNECTION_TESTS)) {
             return path.withoutTimeouts(PathProblems.tooSlowForOlder(older.record().name()));
         }

@@ -50,7 +50,7 @@ public record PathTester(
     static final Duration LIMIT = Duration.ofSeconds(90);
 
     /// See [PathVerdict] for the components.
-    private record Facts(Reply reply, PortChecks.State port, PathState path, boolean pings) {
+    private record Facts(Reply reply, PortChecks.State port, PathInspection path, boolean pings) {
         /// Whether the tunnel works, and the configuration permits the connection.
         boolean isOpen(Connection connection) {
             return path.connected() && !port.forbids(connection);
@@ -105,7 +105,8 @@ public record PathTester(
         boolean explained =
                 port.forbids(connection)
                         || (port.closed() != null && await(reply).is(Reply.Kind.REFUSED));
-        PathState path = suspected && !explained ? inspect(connection) : PathState.WORKING;
+        PathInspection path =
+                suspected && !explained ? inspect(connection) : PathInspection.WORKING;
         if (!path.connected() && await(reply).isFromDestination()) {
             path = inspect(connection); // the reply has disproved the silence
         }
@@ -169,7 +170,7 @@ public record PathTester(
         }
         boolean pings = await(ping);
         // Both nodes have now counted any dropped packets.
-        PathState path = inspect(connection);
+        PathInspection path = inspect(connection);
         if (!pings && !reply.isFromDestination() && path.isInOrder()) {
             path = path.withFault(tester.blockedAtSource());
         }
@@ -178,12 +179,12 @@ public record PathTester(
 
     /// Asks about the port again if the destination's agent has answered a later request.
     private PortChecks.State completed(
-            PortChecks.State port, Connection connection, PathState path) {
+            PortChecks.State port, Connection connection, PathInspection path) {
         return port.unasked() != null && path.unasked() == null ? ports.check(connection) : port;
     }
 
     /// Whether the only faults are on the links of devices, which still pass some small packets.
-    private boolean onlyLosesSomePackets(Connection connection, PathState path) {
+    private boolean onlyLosesSomePackets(Connection connection, PathInspection path) {
         return !path.faults().isEmpty()
                 && path.faults().stream()
                         .allMatch(
@@ -239,7 +240,7 @@ public record PathTester(
         return tester.attempt(0, SHORT_TIMEOUT).is(Reply.Kind.ANSWERED);
     }
 
-    private PathState inspect(Connection connection) throws IOException {
+    private PathInspection inspect(Connection connection) throws IOException {
         Target from = connection.from();
         Target to = connection.to();
         Member peer = to.node();
@@ -250,11 +251,11 @@ public record PathTester(
         local.addAll(found.tolerated());
         PathEnd own = inspector.check(peer, from.workload(), to.workload(), local);
         if (evidence == null) {
-            return PathState.local(
+            return PathInspection.local(
                     connection, own, found, exists(to), isDevice(from) || isDevice(to));
         }
         SelectedPath path = map.get().path(evidence.id());
-        return PathState.remote(
+        return PathInspection.remote(
                 connection, own, found, evidence, path != null && path.isIndirect());
     }
 

@@ -34,7 +34,7 @@ record PathVerdict(
         Connection connection,
         Reply reply,
         PortChecks.State port,
-        PathState path,
+        PathInspection path,
         boolean pings,
         @Nullable Diagnosis stall,
         @Nullable PathInfo route,
@@ -52,7 +52,7 @@ record PathVerdict(
 
     /// The verdict for a source on another node that cannot try its connections.
     static PathVerdict predicted(
-            Connection connection, Reply reply, PortChecks.State port, PathState path) {
+            Connection connection, Reply reply, PortChecks.State port, PathInspection path) {
         Diagnosis stall = path.fault(ProblemCode.MTU_BLACK_HOLE, ProblemCode.PACKET_LOSS);
         // A node reports these problems only if some of its tests were answered.
         return new PathVerdict(connection, reply, port, path, stall != null, stall, null, null);

@@ -35,7 +35,7 @@ record RemoteSource(WhyRequests requests, ConnectionResolver resolver, PortCheck
             Target source,
             Service service,
             String reason,
-            Replicas.Work<Connection, PathState> paths)
+            Replicas.Work<Connection, PathInspection> paths)
             throws IOException {
         ConnectionResolver.Destinations found = resolver.resolve(source, service);
         List<WhyReport> parts =
@@ -52,10 +52,11 @@ record RemoteSource(WhyRequests requests, ConnectionResolver resolver, PortCheck
     }
 
     private WhyReport predict(
-            Connection connection, Reply reply, Replicas.Work<Connection, PathState> paths)
+            Connection connection, Reply reply, Replicas.Work<Connection, PathInspection> paths)
             throws IOException {
         PortChecks.State port = ports.check(connection);
-        PathState path = port.forbids(connection) ? PathState.WORKING : paths.on(connection);
+        PathInspection path =
+                port.forbids(connection) ? PathInspection.WORKING : paths.on(connection);
         return PathVerdict.predicted(connection, reply, port, path)
                 .report(resolver.targets().node(null).name(), null);
     }

@@ -14,7 +14,7 @@ import warren.paths.TunnelMtu;
 /// Thread-safe; blocks until the replies or a timeout.
 ///
 /// @param reply the result of the attempt to connect
-record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathState path) {
+record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathInspection path) {
     /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
 

@@ -25,7 +25,7 @@ record WhyRequests(DiagnosticClient client, TargetResolver targets, LocalSource 
 
     /// @param detail null if the node does not answer
     /// @param path explains why the node does not answer
-    record Response(@Nullable WhyDetail detail, PathState path) {
+    record Response(@Nullable WhyDetail detail, PathInspection path) {
         /// Null if the node does not answer.
         @Nullable WhyReport report(String nodeName) throws RefusedException {
             if (detail == null) {
@@ -51,7 +51,7 @@ record WhyRequests(DiagnosticClient client, TargetResolver targets, LocalSource 
                             new Service(node.id().toString(), Ports.ALL),
                             /* forMember= */ false);
             if (!toNode.causes().isEmpty()) {
-                return new Response(null, PathState.unasked(toNode));
+                return new Response(null, PathInspection.unasked(toNode));
             }
             json = client.request(node, request, REMOTE_TIMEOUT); // the agent was only busy
         }
@@ -60,6 +60,6 @@ record WhyRequests(DiagnosticClient client, TargetResolver targets, LocalSource 
                     "the agent of " + source.nodeName() + " runs, but its report has not arrived",
                     "try again, or run the command on that node");
         }
-        return new Response(Message.read(WhyDetail.class, json), PathState.WORKING);
+        return new Response(Message.read(WhyDetail.class, json), PathInspection.WORKING);
     }
 }

@@ -31,7 +31,7 @@ class OlderSourceTest {
     })
     void aPathThatPassesSomePacketsStillPassesAHandshake(
             String code, boolean listens, Attempt.Outcome expected) {
-        PathState path = reported(code, "tunnel");
+        PathInspection path = reported(code, "tunnel");
         Connection connection = PathVerdictTest.connection(null);
         var port =
                 new PortChecks.State(
@@ -60,7 +60,7 @@ class OlderSourceTest {
     })
     void aWorkingTunnelDisprovesEveryCauseOfATimeout(
             String code, String failedStep, boolean disproved) {
-        PathState path = reported(code, failedStep);
+        PathInspection path = reported(code, failedStep);
 
         assertEquals(disproved, path.blamesTimeouts());
         assertEquals(disproved, path.withoutTimeouts(null).faults().isEmpty());
@@ -84,8 +84,8 @@ class OlderSourceTest {
                         Ports.parse(":80/tcp"),
                         "warren",
                         null);
-        PathState path =
-                PathState.WORKING.withFault(
+        PathInspection path =
+                PathInspection.WORKING.withFault(
                         ProblemCode.CONTAINER_FIREWALL.of(
                                 "container x ("
                                         + silent
@@ -110,7 +110,7 @@ class OlderSourceTest {
         assertEquals(expected, verdict.decide().outcome());
     }
 
-    private static PathState reported(String code, String failedStep) {
+    private static PathInspection reported(String code, String failedStep) {
         var explanation =
                 new Explanation(
                         false,
@@ -119,7 +119,7 @@ class OlderSourceTest {
                         code == null
                                 ? List.of()
                                 : List.of(new Finding(code, "cause", "remedy", null, null)));
-        return PathState.fromOlder(
+        return PathInspection.fromOlder(
                 "a",
                 new WhyDetail(
                         explanation, null, List.of(), List.of(), List.of(), List.of(), null, null));

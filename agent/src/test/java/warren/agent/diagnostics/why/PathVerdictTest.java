@@ -96,8 +96,8 @@ class PathVerdictTest {
                         remote);
         var health =
                 new HealthReport(new PeerCount(1, 1, 0), List.of(), List.of(), Map.of(), List.of());
-        PathState path =
-                PathState.remote(connection(null), own, health, peer, kind.equals("relayed"));
+        PathInspection path =
+                PathInspection.remote(connection(null), own, health, peer, kind.equals("relayed"));
         var route = new PathInfo(PathInfo.Kind.valueOf(kind.toUpperCase(Locale.ROOT)), null, null);
         var reply =
                 new Reply(answers ? Reply.Kind.ANSWERED : Reply.Kind.TIMED_OUT, "", Duration.ZERO);
@@ -244,7 +244,7 @@ class PathVerdictTest {
                             has.get(10) ? problem : null,
                             has.get(9) ? problem : null);
             var path =
-                    new PathState(
+                    new PathInspection(
                             has.get(3) ? problem : null,
                             has.get(4),
                             has.get(5) ? problem : null,
@@ -282,7 +282,14 @@ class PathVerdictTest {
         var reply = new Reply(Reply.Kind.TIMED_OUT, "", Duration.ZERO);
         var verdict =
                 new PathVerdict(
-                        connection(null), reply, port, PathState.WORKING, true, null, null, null);
+                        connection(null),
+                        reply,
+                        port,
+                        PathInspection.WORKING,
+                        true,
+                        null,
+                        null,
+                        null);
         assertEquals(full.on("b"), verdict.decide().cause());
     }
 }

@@ -27,7 +27,7 @@ class WhyReportTest {
                         PathVerdictTest.connection(null),
                         reply,
                         PortChecks.State.unchecked(false),
-                        PathState.WORKING,
+                        PathInspection.WORKING,
                         false,
                         null,
                         null,

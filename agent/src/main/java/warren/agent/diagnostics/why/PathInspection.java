@@ -26,7 +26,7 @@ import warren.control.api.WhyDetail;
 /// @param faults the problems at either end that can stop the connection, the likeliest first
 /// @param others the problems on the path that cannot stop the connection
 /// @param unrelated all problems of this node
-record PathState(
+record PathInspection(
         @Nullable Diagnosis silence,
         boolean connected,
         @Nullable Diagnosis unasked,
@@ -35,8 +35,8 @@ record PathState(
         List<Diagnosis> unrelated,
         List<CheckResult> checks) {
     /// For a connection whose outcome is clear without an inspection.
-    static final PathState WORKING =
-            new PathState(null, true, null, List.of(), List.of(), List.of(), List.of());
+    static final PathInspection WORKING =
+            new PathInspection(null, true, null, List.of(), List.of(), List.of(), List.of());
 
     /// The problems that stop only traffic between nodes.
     private static final Set<ProblemCode> BETWEEN_NODES =
@@ -66,7 +66,7 @@ record PathState(
     /// The state of a path that does not leave this node.
     ///
     /// @param crossesUnderlay whether one end is a device
-    static PathState local(
+    static PathInspection local(
             Connection connection,
             PathEnd own,
             HealthReport health,
@@ -83,10 +83,11 @@ record PathState(
                                                                         code -> code.matches(it)))
                                 .toList()
                         : List.of(PathProblems.missing(connection.to()));
-        return new PathState(null, true, null, faults, List.of(), health.findings(), own.checks());
+        return new PathInspection(
+                null, true, null, faults, List.of(), health.findings(), own.checks());
     }
 
-    static PathState remote(
+    static PathInspection remote(
             Connection connection,
             PathEnd own,
             HealthReport health,
@@ -118,7 +119,7 @@ record PathState(
                         ? CheckResult.passed("tunnel", peer.name() + " answers through the tunnel")
                         : CheckResult.symptom(
                                 "tunnel", peer.name() + " does not answer through the tunnel"));
-        return new PathState(
+        return new PathInspection(
                 health.causes().get(peer.id()),
                 peer.isConnected(),
                 inspected ? null : PathProblems.uninspected(connection.to()),
@@ -130,7 +131,7 @@ record PathState(
 
     /// The state of a path as an older agent at its source explains it. The oldest release sends no
     /// problem codes.
-    static PathState fromOlder(String node, WhyDetail detail) {
+    static PathInspection fromOlder(String node, WhyDetail detail) {
         WhyReport report = WhyReport.of(detail).foundBy(node);
         Explanation explanation = detail.explanation();
         List<Diagnosis> faults =
@@ -140,7 +141,7 @@ record PathState(
                                 codeOf(explanation)
                                         .of(node + " reports a fault on the path")
                                         .because(explanation.verdict()));
-        return new PathState(
+        return new PathInspection(
                 null, true, null, faults, report.others(), report.unrelated(), checksOf(report));
     }
 
@@ -155,8 +156,8 @@ record PathState(
     /// The state of a path whose source is on a node that does not answer.
     ///
     /// @param toNode explains why that node does not answer
-    static PathState unasked(WhyReport toNode) {
-        return new PathState(
+    static PathInspection unasked(WhyReport toNode) {
+        return new PathInspection(
                 null,
                 true,
                 toNode.causes().getFirst(),
@@ -187,13 +188,13 @@ record PathState(
         return connected && silence == null && unasked == null && faults.isEmpty();
     }
 
-    PathState withFault(@Nullable Diagnosis fault) {
+    PathInspection withFault(@Nullable Diagnosis fault) {
         List<Diagnosis> all = Stream.concat(faults.stream(), Stream.ofNullable(fault)).toList();
-        return new PathState(silence, connected, unasked, all, others, unrelated, checks);
+        return new PathInspection(silence, connected, unasked, all, others, unrelated, checks);
     }
 
     boolean blamesTimeouts() {
-        return hasFailedTunnel() || faults.stream().anyMatch(PathState::isFromTimeout);
+        return hasFailedTunnel() || faults.stream().anyMatch(PathInspection::isFromTimeout);
     }
 
     /// An older agent then names any problem that could explain the failure, even a firewall that
@@ -205,8 +206,8 @@ record PathState(
     /// Removes what an older agent has inferred from timeouts.
     ///
     /// @param untested null if a test with longer timeouts has passed
-    PathState withoutTimeouts(@Nullable Diagnosis untested) {
-        return new PathState(
+    PathInspection withoutTimeouts(@Nullable Diagnosis untested) {
+        return new PathInspection(
                 silence,
                 connected,
                 untested,
