@@ -6,10 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.map.Presence;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
@@ -23,22 +24,21 @@ public final class SecretRotator {
 
     private final Host host;
     private final GossipLoop gossip;
-    private final Predicate<NodeId> carriesTraffic;
+    private final Function<NodeId, Presence> presence;
     private final SecretAgeFile file;
     private final @Nullable Duration interval;
     private final Loop loop;
     private @Nullable SecretSchedule schedule;
     private volatile SecretStatus.@Nullable Schedule status;
 
-    /// @param carriesTraffic whether the tunnel to a member works, with or without its agent
     /// @param interval null if scheduled rotation is off
     public SecretRotator(
             Host host,
             NodeFiles files,
             GossipLoop gossip,
-            Predicate<NodeId> carriesTraffic,
+            Function<NodeId, Presence> presence,
             @Nullable Duration interval) {
-        this.carriesTraffic = carriesTraffic;
+        this.presence = presence;
         this.host = host;
         this.gossip = gossip;
         this.file = new SecretAgeFile(files.directory(), gossip.view().own().id());
@@ -74,9 +74,8 @@ public final class SecretRotator {
     /// Whether the next rotation would disconnect the containers of an ephemeral node whose agent
     /// is stopped. Its tunnel works only while this node holds a secret that it has.
     private boolean wouldBeCutOff(Member member) {
-        return member.isAbsentEphemeral()
-                && gossip.keyring().missed(member.record().content().epochs()) == Epochs.KEPT - 1
-                && carriesTraffic.test(member.id());
+        return presence.apply(member.id()) == Presence.SILENT
+                && gossip.keyring().missed(member.record().content().epochs()) == Epochs.KEPT - 1;
     }
 
     private long check(long nowNanos) throws IOException {

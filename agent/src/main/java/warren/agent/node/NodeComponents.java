@@ -110,7 +110,7 @@ final class NodeComponents {
                         host,
                         files,
                         gossip,
-                        id -> core.map().get().carriesTraffic(id),
+                        id -> core.map().get().presence(id),
                         services.secretRotation().orElse(null));
         BooleanSupplier overlap = () -> services.allowOverlap() || files.isOverlapAllowed();
         repeatedJoin = new RepeatedJoin(core, reconciler, overlap);
