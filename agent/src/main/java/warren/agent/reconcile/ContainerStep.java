@@ -59,14 +59,14 @@ public final class ContainerStep {
     public boolean setNames(Map<String, ContainerNames> next) {
         boolean changed = containers.setNames(next);
         if (changed) {
+            map.update(local -> local.withContainers(containers.all()));
             publishNames();
         }
         return changed;
     }
 
-    /// Updates the map's containers and DNS at once, without the work of a pass.
+    /// Updates DNS from the map at once, without the work of a pass.
     public void publishNames() {
-        map.update(local -> local.withContainers(containers.all()));
         names.publish();
     }
 
