@@ -16,7 +16,7 @@ record FallbackTrials(RecoveryTable table, Trials<ScriptedCluster> trials) {
             attach alder a; attach birch b; attach cedar c
             """;
 
-    /// Covers the first retry of a failed path, which is due after 15 s.
+    /// Without the probes that watch the filter, a failed path would be retried after 15 s.
     private static final Duration RETRY_WATCH = Duration.ofSeconds(25);
 
     void run() {

@@ -30,7 +30,7 @@ enum Promise {
     ENTRY_POINT_KILLED("connectivity.md", "switch to it within [15 s] if the first one fails"),
     ENTRY_POINT_GONE(ENTRY_POINT_KILLED),
     FILTER_ADDED(PAIR_FILTERED),
-    FILTER_RETRIED("networking.md", "interrupts traffic to that peer for two to [three seconds]"),
+    FILTER_RETRIED("networking.md", "with probes that interrupt [no traffic]"),
     FILTER_REMOVED(
             "networking.md", "returns to the direct path within [30 s] of the filter's removal"),
     LARGE_PACKETS_LOST(PAIR_FILTERED),
@@ -79,9 +79,9 @@ enum Promise {
 
     int seconds() {
         return switch (figure()) {
+            case "no traffic" -> 0;
             case "a second" -> 1;
             case "two seconds", "a second or two" -> 2;
-            case "three seconds" -> 3;
             case "a minute" -> 60;
             case "two minutes" -> 120;
             case "three minutes" -> 180;
