@@ -21,7 +21,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.host.Bottleneck;
 import warren.agent.host.MemoryHost;
 import warren.agent.node.Agents.Agent;
@@ -59,11 +58,21 @@ class OverloadTest {
         assertRecovers(packetsPerSecond, bufferMillis, (_, to) -> to == node);
     }
 
+    /// This case fails without the limits on the rate of checks.
+    @Test
+    @Tag("long")
+    void aCongestedUplinkRecovers() throws IOException {
+        MemoryHost node = agents.any().host();
+        assertRecovers(30, 300, (from, _) -> from == node);
+    }
+
+    /// The last case fails without the slowed clock.
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(ints = {1000, 5000})
-    void anOverloadedMachineThatRunsAllNodesRecovers(int bufferMillis) throws IOException {
-        assertRecovers(NODES * 70, bufferMillis, (_, _) -> true);
+    @CsvSource({"70, 1000", "70, 5000", "35, 5000"})
+    void anOverloadedMachineThatRunsAllNodesRecovers(int packetsPerNode, int bufferMillis)
+            throws IOException {
+        assertRecovers(NODES * packetsPerNode, bufferMillis, (_, _) -> true);
     }
 
     @Test
