@@ -6,12 +6,12 @@ import warren.net.Endpoint;
 
 /// An endpoint that was chosen for a peer, and that the tunnel does not show yet. Immutable.
 ///
-/// @param repeatsHandshake whether the previous endpoint has left a handshake unanswered
+/// @param newSession what the handshakes at the previous endpoint require of the switch
 /// @param writtenAt null until the reconciler has set the endpoint in the tunnel
-record EndpointWrite(Endpoint endpoint, boolean repeatsHandshake, @Nullable PathTime writtenAt) {
+record EndpointWrite(Endpoint endpoint, NewSession newSession, @Nullable PathTime writtenAt) {
     EndpointWrite written(Endpoint written, PathTime now) {
         return writtenAt == null && written.equals(endpoint)
-                ? new EndpointWrite(endpoint, repeatsHandshake, now)
+                ? new EndpointWrite(endpoint, newSession, now)
                 : this;
     }
 

@@ -36,8 +36,7 @@ public record PathSnapshot(
     /// @param nat whether the path crosses this node's NAT, and so needs keepalives
     /// @param vxlanBlocked whether VXLAN probes to the peer go unanswered
     /// @param answering the endpoints that have answered since the path was last lost
-    /// @param newSession whether the switch must start a handshake, which a filter may drop
-    ///     although it passes data
+    /// @param newSession when the switch also starts a new session
     /// @param avoided why a better path that answers probes is not used; null if there is none
     public record Path(
             SelectedPath selected,
@@ -46,7 +45,7 @@ public record PathSnapshot(
             boolean nat,
             boolean vxlanBlocked,
             Set<Endpoint> answering,
-            boolean newSession,
+            NewSession newSession,
             TunnelHealth health,
             @Nullable TunnelHealth avoided) {
         public Path {

@@ -207,10 +207,9 @@ final class Peer {
 
     /// @param vxlanAt when VXLAN probes may start
     void update(Topology next, PeerEndpoints nextEndpoints, PathTime vxlanAt, PathTime now) {
-        if (!nextEndpoints.trusted().equals(endpoints.trusted())) {
+        if (!endpoints.trusted().containsAll(nextEndpoints.trusted())) {
             // VXLAN needs the tunnel on the trusted subnet, and the user is waiting for that.
-            path.failed().endBackoff(now);
-            path.retrySoon(now);
+            path.retryNow(now);
         }
         topology = next;
         lookedUp = null;
@@ -366,7 +365,7 @@ final class Peer {
                 summary.outside != null,
                 summary.vxlanBlocked,
                 answering,
-                path.needsNewSession(),
+                path.newSession(),
                 summary.health,
                 summary.avoided);
     }

@@ -68,11 +68,17 @@ final class PeerPath {
     }
 
     /// Applies an event that changes the endpoint, and has the new endpoint set in the tunnel.
-    private void switchTo(PathState.Event event, boolean repeatHandshake, PathTime now) {
+    private void switchTo(PathState.Event event, NewSession newSession, PathTime now) {
+        switchTo(event, newSession, search.direct(), now);
+    }
+
+    /// @param candidates the endpoints whose turn comes if no session comes up
+    private void switchTo(
+            PathState.Event event, NewSession newSession, List<Endpoint> candidates, PathTime now) {
         move(event, now);
         Endpoint endpoint = Objects.requireNonNull(current());
-        write = new EndpointWrite(endpoint, repeatHandshake, null);
-        rotation.startTurn(endpoint, search.direct(), now);
+        write = new EndpointWrite(endpoint, newSession, null);
+        rotation.startTurn(endpoint, candidates, now);
     }
 
     /// Updates the peer's endpoints and relays.
@@ -196,6 +202,12 @@ final class PeerPath {
         search.retrySoon(now);
     }
 
+    /// Like [#retrySoon], but also ends the backoff of failed endpoints.
+    void retryNow(PathTime now) {
+        failed.endBackoff(now);
+        search.retrySoon(now);
+    }
+
     /// Notes a probe that the peer sent from this endpoint, and returns whether to call [#next].
     boolean probedFrom(Endpoint endpoint, PathTime now) {
         return search.probedFrom(state, endpoint, now);
@@ -252,7 +264,11 @@ final class PeerPath {
         // The entry point's reply also makes gossip ping it. That handshake would still go to the
         // previous endpoint, and WireGuard would repeat it only after 5 s.
         boolean firstContact = kinds.apply(to) == PathKind.WEBSOCKET && !activity.hasEverReceived();
-        switchTo(event, firstContact || activity.isHandshakeOverdue(now), now);
+        switchTo(event, firstContact ? NewSession.ALWAYS : repeatIfOverdue(now), now);
+    }
+
+    private NewSession repeatIfOverdue(PathTime now) {
+        return activity.isHandshakeOverdue(now) ? NewSession.IF_BEGUN : NewSession.IF_NEEDED;
     }
 
     /// Chooses the first endpoint of a peer, and further ones while no session comes up. Call it
@@ -287,8 +303,7 @@ final class PeerPath {
     }
 
     private void guess(Endpoint endpoint, String reason, List<Endpoint> candidates, PathTime now) {
-        switchTo(new PathState.Moved(endpoint, reason), false, now);
-        rotation.startTurn(endpoint, candidates, now);
+        switchTo(new PathState.Moved(endpoint, reason), NewSession.IF_NEEDED, candidates, now);
     }
 
     /// Whether probes show that the peer is at the endpoint in use, so that guessing cannot help.
@@ -322,7 +337,7 @@ final class PeerPath {
 
     private void useFound(Endpoint found, PathTime now) {
         Endpoint current = current();
-        boolean repeat = activity.isHandshakeOverdue(now);
+        NewSession repeat = repeatIfOverdue(now);
         if (current != null && works() && (activity.hasEverReceived() || isIndirect(current))) {
             switchTo(new PathState.Upgraded(found, "it has answered a probe"), repeat, now);
         } else {
@@ -339,7 +354,15 @@ final class PeerPath {
                         : fallbacks.afterSilence(current(), activity.silentNanos(now));
         if (next != null) {
             failed.retriedUrgently(next, now);
-            boolean repeat = activity.isHandshakeOverdue(now) && fallbacks.takeHandshake();
+            // A direct endpoint that has answered no probe will not answer a handshake either, even
+            // if that handshake is too recent to be overdue or to have been observed.
+            boolean futile =
+                    activity.isHandshakeOverdue(now)
+                            || (!isRelayed() && !activity.hasEverReceived());
+            NewSession repeat =
+                    futile && fallbacks.takeHandshake()
+                            ? NewSession.IF_BEGUN
+                            : NewSession.IF_NEEDED;
             switchTo(new PathState.Replaced(next, "no probe has found the peer"), repeat, now);
         }
     }
@@ -354,10 +377,19 @@ final class PeerPath {
         return write == null ? null : write.endpoint();
     }
 
-    /// Whether the switch to [#pending] must start a handshake at once. A filter may drop only
-    /// handshakes, and WireGuard would repeat an unanswered one only after 5 s.
-    boolean needsNewSession() {
-        return write != null && (write.repeatsHandshake() || !failed.isEmpty());
+    /// When the switch to [#pending] starts a new session. After a failure it always does, because
+    /// a
+    /// filter may drop only handshakes.
+    NewSession newSession() {
+        if (write == null) {
+            return NewSession.IF_NEEDED;
+        }
+        if (!failed.isEmpty()) {
+            return NewSession.ALWAYS;
+        }
+        return write.newSession() == NewSession.IF_NEEDED && isIndirect(write.endpoint())
+                ? NewSession.IF_ESTABLISHED
+                : write.newSession();
     }
 
     @Nullable Endpoint current() {

@@ -146,7 +146,7 @@ class PeerPathTest {
         path.fallBackTo(NEAR, "test", new PathTime(nowNanos));
         assertTrue(path.alertedFrom(CLIENT, new PathTime(nowNanos)));
         assertEquals(CLIENT, path.pending());
-        assertTrue(path.needsNewSession());
+        assertEquals(NewSession.ALWAYS, path.newSession());
     }
 
     private void passATrial() {
@@ -180,9 +180,9 @@ class PeerPathTest {
     void aSwitchRepeatsAHandshakeOnlyIfItIsOverdue() {
         observe(FAR, 0, 148);
         path.fallBackTo(RELAY, "test", new PathTime(TimeUnit.SECONDS.toNanos(1)));
-        assertTrue(path.needsNewSession());
+        assertEquals(NewSession.IF_BEGUN, path.newSession());
         path.fallBackTo(OTHER, "test", new PathTime(TimeUnit.MILLISECONDS.toNanos(1100)));
-        assertFalse(path.needsNewSession());
+        assertEquals(NewSession.IF_ESTABLISHED, path.newSession());
     }
 
     @Test
@@ -424,6 +424,18 @@ class PeerPathTest {
 
         path.fallBackTo(endpoint("127.64.0.1", 293), "test", ZERO);
 
-        assertTrue(path.needsNewSession());
+        assertEquals(NewSession.ALWAYS, path.newSession());
+    }
+
+    /// Gossip pings a peer as soon as it is alive, and the counters may not show that yet.
+    @Test
+    void theFirstTurnOfARelayRepeatsAHandshakeThatHasJustBegun() {
+        observe(FAR, 0, 0);
+        path.update(reach(), relays, ZERO);
+
+        var _ = path.next(ZERO.plus(Timings.SEARCH));
+
+        assertEquals(RELAY, path.pending());
+        assertEquals(NewSession.IF_BEGUN, path.newSession());
     }
 }

@@ -343,9 +343,7 @@ final class SimulatedPaths {
         if (at == null || at.equals(state.endpoint())) {
             return;
         }
-        boolean restart =
-                path.newSession()
-                        || (path.selected().isIndirect() && state.lastHandshake() != null);
+        boolean restart = path.newSession().appliesTo(state, true);
         if (restart) {
             links.remove(peer).close();
         }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.KeyOwners;
@@ -17,6 +16,7 @@ import warren.cluster.node.NodeId;
 import warren.net.PeerState;
 import warren.net.PublicKey;
 import warren.paths.Contact;
+import warren.paths.NewSession;
 import warren.paths.PathSnapshot;
 import warren.paths.TunnelHealth;
 
@@ -86,19 +86,10 @@ final class DesiredPeers {
                             keys.with(member.record(), quiet, nowNanos),
                             map.allowedIps(member.record()),
                             path == null ? null : path.switchTo(),
-                            handshake(path),
+                            path == null ? NewSession.IF_NEEDED : path.newSession(),
                             contact.hadSession(),
                             owners.isUnresolved(key) ? DISPUTED_KEEPALIVE_SECONDS : keepalive));
         }
         return peers;
-    }
-
-    private static DesiredPeer.Handshake handshake(PathSnapshot.@Nullable Path path) {
-        if (path != null && path.newSession()) {
-            return DesiredPeer.Handshake.ALWAYS;
-        }
-        return path != null && path.selected().isIndirect()
-                ? DesiredPeer.Handshake.REPLACE_SESSION
-                : DesiredPeer.Handshake.IF_NEEDED;
     }
 }

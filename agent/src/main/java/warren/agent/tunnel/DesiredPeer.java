@@ -9,12 +9,13 @@ import warren.net.Endpoint;
 import warren.net.IpPrefix;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
+import warren.paths.NewSession;
 
 /// The desired state of one peer. Immutable, except for the preshared key, which its owner wipes.
 ///
 /// @param allowedIps all its source and destination addresses, sorted
 /// @param endpoint null to keep the one that the device has
-/// @param handshake when a change of the endpoint starts a new session
+/// @param newSession when a change of the endpoint starts a new session
 /// @param hadSession whether the peer may still use a session that the device has lost. It would
 ///     notice only after 15 s, so a handshake must start as soon as the peer is added
 /// @param persistentKeepalive seconds; 0 for off
@@ -24,18 +25,9 @@ public record DesiredPeer(
         PresharedKey presharedKey,
         List<IpPrefix> allowedIps,
         @Nullable Endpoint endpoint,
-        Handshake handshake,
+        NewSession newSession,
         boolean hadSession,
         int persistentKeepalive) {
-    public enum Handshake {
-        /// Only if the device would roam back otherwise.
-        IF_NEEDED,
-        /// If there is a session. A relay forwards only sessions that began through it.
-        REPLACE_SESSION,
-        /// Even while a handshake is unanswered, which WireGuard would repeat only after 5 s.
-        ALWAYS
-    }
-
     public DesiredPeer {
         allowedIps = List.copyOf(new TreeSet<>(allowedIps));
     }

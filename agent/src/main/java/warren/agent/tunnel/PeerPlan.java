@@ -67,16 +67,8 @@ public final class PeerPlan {
         PeerConfig change = nothing;
         Endpoint endpoint = peer.endpoint();
         if (endpoint != null && !endpoint.equals(endpoint(state))) {
-            // Adding the peer again starts a new session without WireGuard's delay of 15 s. The
-            // kernel
-            // needs that for any switch, because it would roam back on packets of the old session.
-            boolean restart =
-                    switch (peer.handshake()) {
-                        case IF_NEEDED -> !holdsEndpoints && state.lastHandshake() != null;
-                        case REPLACE_SESSION -> state.lastHandshake() != null;
-                        case ALWAYS -> true;
-                    };
-            if (restart) {
+            // Adding the peer again starts a new session without WireGuard's delay of 15 s.
+            if (peer.newSession().appliesTo(state, holdsEndpoints)) {
                 return List.of(PeerConfig.removal(peer.publicKey()), addition(peer, null, true));
             }
             change = change.withEndpoint(endpoint);

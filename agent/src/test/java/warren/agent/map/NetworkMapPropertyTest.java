@@ -35,6 +35,7 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
+import warren.paths.NewSession;
 import warren.paths.PathSnapshot;
 import warren.paths.SelectedPath;
 import warren.paths.TunnelHealth;
@@ -231,7 +232,7 @@ class NetworkMapPropertyTest {
                             false,
                             false,
                             Set.of(),
-                            false,
+                            NewSession.IF_NEEDED,
                             TunnelHealth.PRESUMED,
                             null));
         }

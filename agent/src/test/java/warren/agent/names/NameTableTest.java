@@ -29,6 +29,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.paths.NewSession;
 import warren.paths.PathSnapshot;
 import warren.paths.SelectedPath;
 import warren.paths.TunnelHealth;
@@ -82,7 +83,7 @@ class NameTableTest {
                         false,
                         false,
                         Set.of(),
-                        false,
+                        NewSession.IF_NEEDED,
                         health,
                         null);
         NetworkMap map =

@@ -29,6 +29,7 @@ import warren.net.PeerConfig;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
+import warren.paths.NewSession;
 import warren.paths.PeerEndpoints;
 import warren.paths.TestFinder;
 import warren.paths.Topologies;
@@ -371,7 +372,7 @@ class TunnelPeersTest {
                             each.presharedKey,
                             each.allowedIps,
                             finder.snapshot().paths().get(id).switchTo(),
-                            DesiredPeer.Handshake.IF_NEEDED,
+                            NewSession.IF_NEEDED,
                             finder.contact(id).hadSession(),
                             0));
         }
@@ -388,9 +389,7 @@ class TunnelPeersTest {
                         peer.presharedKey,
                         peer.allowedIps,
                         endpoint,
-                        relayed
-                                ? DesiredPeer.Handshake.REPLACE_SESSION
-                                : DesiredPeer.Handshake.IF_NEEDED,
+                        relayed ? NewSession.IF_ESTABLISHED : NewSession.IF_NEEDED,
                         true,
                         0);
         return PeerPlan.changes(List.of(desired), device.state().peers(), Map.of(), holdsEndpoints);

@@ -20,6 +20,7 @@ import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
+import warren.paths.NewSession;
 import warren.wireguard.X25519;
 
 /// With a device that cannot keep sessions, like the kernel's.
@@ -43,7 +44,7 @@ class KeySwitchTest {
                                 PresharedKey.none(),
                                 List.of(),
                                 null,
-                                DesiredPeer.Handshake.IF_NEEDED,
+                                NewSession.IF_NEEDED,
                                 false,
                                 0));
         List<Long> repeats = new ArrayList<>();

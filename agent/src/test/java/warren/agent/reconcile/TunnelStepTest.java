@@ -53,6 +53,7 @@ import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.paths.Contact;
+import warren.paths.NewSession;
 import warren.paths.PathSnapshot;
 import warren.paths.SelectedPath;
 import warren.paths.TunnelHealth;
@@ -249,7 +250,7 @@ class TunnelStepTest {
                         true,
                         false,
                         Set.of(),
-                        false,
+                        NewSession.IF_NEEDED,
                         TunnelHealth.PRESUMED,
                         null);
         PathSnapshot paths =

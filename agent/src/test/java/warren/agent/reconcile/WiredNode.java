@@ -71,6 +71,7 @@ import warren.linux.tun.Tun;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
+import warren.paths.NewSession;
 import warren.paths.PathSnapshot;
 import warren.paths.SelectedPath;
 import warren.paths.TunnelHealth;
@@ -223,7 +224,7 @@ final class WiredNode implements AutoCloseable {
                 false,
                 false,
                 Set.of(),
-                false,
+                NewSession.IF_NEEDED,
                 TunnelHealth.PRESUMED,
                 null);
     }

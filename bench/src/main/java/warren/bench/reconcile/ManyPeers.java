@@ -14,6 +14,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PresharedKey;
 import warren.net.PublicKey;
+import warren.paths.NewSession;
 
 /// The desired state of a node with many peers, each with a block of the overlay network.
 /// Immutable.
@@ -40,7 +41,7 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
                         one.presharedKey(),
                         allowed,
                         one.endpoint(),
-                        DesiredPeer.Handshake.IF_NEEDED,
+                        NewSession.IF_NEEDED,
                         false,
                         one.persistentKeepalive()));
         return new ManyPeers(List.copyOf(moved));
@@ -57,7 +58,7 @@ record ManyPeers(List<DesiredPeer> desiredPeers) {
                 new PresharedKey(shared),
                 List.of(block, IpPrefix.of(nodeAddress(number))),
                 Endpoint.of(IpAddress.v4(0xC0000200 | (number & 0xff)), 51820),
-                DesiredPeer.Handshake.IF_NEEDED,
+                NewSession.IF_NEEDED,
                 false,
                 0);
     }
