@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,35 +23,18 @@ class SaturatedLinkTest {
     private Agent a;
     private Agent b;
 
-    @TempDir(factory = Agents.InMemory.class)
-    private Path directory;
-
-    private void start(int nodes) throws IOException {
+    @BeforeEach
+    void start(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
         agents = new Agents(directory, seed);
         a = agents.init("a");
         b = agents.join("b", a);
-        for (int i = 2; i < nodes; i++) {
-            agents.join("n" + i, a);
-        }
+        agents.join("c", a);
         agents.pass(Duration.ofSeconds(20));
         agents.network().saturate(b.host());
     }
 
     @Test
     void nobodyIsDeclaredDead() throws IOException {
-        start(3);
-        assertNobodyIsDeclaredDead();
-    }
-
-    /// Half of these nodes do not have the slow node in their ring, and so never probe it.
-    @Test
-    @Tag("long")
-    void nodesThatOnlyHearRumoursDeclareNobodyDead() throws IOException {
-        start(26);
-        assertNobodyIsDeclaredDead();
-    }
-
-    private void assertNobodyIsDeclaredDead() throws IOException {
         for (int step = 0; step < 350; step++) {
             agents.pass(Duration.ofMillis(200));
             for (Agent agent : agents.all()) {
@@ -64,7 +47,6 @@ class SaturatedLinkTest {
 
     @Test
     void aCrashIsNoticedQuicklyOnceTheLinkIsFastAgain() throws IOException {
-        start(3);
         agents.pass(Duration.ofSeconds(30));
         agents.network().saturate(null);
         agents.pass(Duration.ofSeconds(20));

@@ -95,6 +95,10 @@ final class FailureDetector {
     void onPing(MemberEntry from, int number, long nowNanos) {
         from.link().pings = true;
         from.link().pingedNanos = nowNanos;
+        if (from.suspicion != null) {
+            // The node has not crashed. Its link may have just filled up, before any ACK was timed.
+            from.suspicion.allow(GossipLayout.SUSPICION_MIN);
+        }
         sender.answer(from, GossipLayout.ACK, number, nowNanos);
     }
 
@@ -106,7 +110,7 @@ final class FailureDetector {
             timed.remove(number);
             long allowanceNanos = from.link().ackArrived(sent.sentNanos, target != null, nowNanos);
             if (from.suspicion != null) {
-                from.suspicion.allowanceNanos = allowanceNanos;
+                from.suspicion.allow(allowanceNanos);
             }
         }
         if (target != null) {

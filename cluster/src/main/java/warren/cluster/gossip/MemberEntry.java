@@ -125,10 +125,10 @@ final class MemberEntry {
         return link == null || link.newest == 0 ? Secrets.announcedTag(this) : link.newest;
     }
 
-    /// [PeerLink#allowanceNanos], or more after a slow ACK during the running suspicion.
+    /// [PeerLink#allowanceNanos], or the allowance of the running suspicion if that is more.
     long allowanceNanos() {
         long forLink = link == null ? 0 : link.allowanceNanos();
-        return Math.max(forLink, suspicion == null ? 0 : suspicion.allowanceNanos);
+        return Math.max(forLink, suspicion == null ? 0 : suspicion.allowanceNanos());
     }
 
     OptionalLong unansweredSince(long nowNanos) {

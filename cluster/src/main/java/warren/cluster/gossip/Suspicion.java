@@ -17,8 +17,9 @@ final class Suspicion {
     /// FORGOTTEN here too when the suspicion expires.
     boolean forgotten;
 
-    /// The allowance for a slow ACK that has arrived during this suspicion.
-    long allowanceNanos;
+    /// The allowance for what has arrived from the suspect during this suspicion: a slow ACK, or a
+    /// ping.
+    private long allowanceNanos;
 
     /// How far the deadline was postponed because of [MemberEntry#allowanceNanos].
     long postponedNanos;
@@ -33,6 +34,15 @@ final class Suspicion {
     /// @param deadlineNanos when the node counts as dead
     Suspicion(long deadlineNanos) {
         this.deadlineNanos = deadlineNanos;
+    }
+
+    long allowanceNanos() {
+        return allowanceNanos;
+    }
+
+    /// Extends this suspicion by `nanos`, unless it has been extended by more already.
+    void allow(long nanos) {
+        allowanceNanos = Math.max(allowanceNanos, nanos);
     }
 
     /// @return whether `by` is a new accuser; false once there are enough confirmations

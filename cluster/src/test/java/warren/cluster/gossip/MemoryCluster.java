@@ -61,6 +61,7 @@ public final class MemoryCluster {
     private long minDelayNanos = SECOND / 1000;
     private long delaySpreadNanos = SECOND / 50;
     private BiPredicate<MemoryNode, MemoryNode> connected = (_, _) -> true;
+    private @Nullable MemoryNode saturated;
     private Runnable beforeInstall = () -> {};
     private Runnable afterInstall = () -> {};
     private BiPredicate<MemoryNode, byte[]> says = (_, _) -> true;
@@ -126,6 +127,12 @@ public final class MemoryCluster {
 
     public void loss(double share) {
         loss = share;
+    }
+
+    /// Imitates transfers that keep a node's link full in both directions, with a queue of up to
+    /// 2 s. Null ends that.
+    void saturate(@Nullable MemoryNode node) {
+        saturated = node;
     }
 
     /// Whether to verify signatures, each record once for all members, and to add MACs to
@@ -366,8 +373,12 @@ public final class MemoryCluster {
         if (!connected.test(from, to) || (loss > 0 && random.nextDouble() < loss)) {
             return;
         }
+        boolean queued = from == saturated || to == saturated;
+        if (queued && random.nextInt(100) < 7) { // 87% of pings pass
+            return;
+        }
         at(
-                nowNanos + delay(),
+                nowNanos + (queued ? random.nextLong(3 * SECOND / 2, 2 * SECOND) : delay()),
                 () -> {
                     if (to.isPowered()) {
                         arrival.run();
