@@ -11,7 +11,7 @@ public enum Presence {
     EXPECTED,
 
     /// The member's agent does not answer, but its containers may still be reachable.
-    SILENT,
+    AGENTLESS,
 
     /// The member is dead in gossip, and its tunnel has not been checked since.
     PRESUMED_GONE,
@@ -25,9 +25,15 @@ public enum Presence {
             return EXPECTED;
         }
         if (carriesTraffic) {
-            return SILENT;
+            return AGENTLESS;
         }
         return tunnel.isFailure() ? GONE : PRESUMED_GONE;
+    }
+
+    /// Whether the member is ephemeral and its agent does not answer. Code that knows only gossip's
+    /// view gets the same answer from [Member#isAbsentEphemeral].
+    public boolean isAbsent() {
+        return this != EXPECTED;
     }
 
     /// Whether neither the member's agent nor its tunnel answers.

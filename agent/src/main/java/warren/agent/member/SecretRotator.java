@@ -6,11 +6,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
-import warren.agent.map.Presence;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
@@ -24,21 +23,23 @@ public final class SecretRotator {
 
     private final Host host;
     private final GossipLoop gossip;
-    private final Function<NodeId, Presence> presence;
+    private final Predicate<NodeId> agentless;
     private final SecretAgeFile file;
     private final @Nullable Duration interval;
     private final Loop loop;
     private @Nullable SecretSchedule schedule;
     private volatile SecretStatus.@Nullable Schedule status;
 
+    /// @param agentless whether a member is ephemeral, and carries traffic although its agent is
+    ///     stopped
     /// @param interval null if scheduled rotation is off
     public SecretRotator(
             Host host,
             NodeFiles files,
             GossipLoop gossip,
-            Function<NodeId, Presence> presence,
+            Predicate<NodeId> agentless,
             @Nullable Duration interval) {
-        this.presence = presence;
+        this.agentless = agentless;
         this.host = host;
         this.gossip = gossip;
         this.file = new SecretAgeFile(files.directory(), gossip.view().own().id());
@@ -74,7 +75,7 @@ public final class SecretRotator {
     /// Whether the next rotation would disconnect the containers of an ephemeral node whose agent
     /// is stopped. Its tunnel works only while this node holds a secret that it has.
     private boolean wouldBeCutOff(Member member) {
-        return presence.apply(member.id()) == Presence.SILENT
+        return agentless.test(member.id())
                 && gossip.keyring().missed(member.record().content().epochs()) == Epochs.KEPT - 1;
     }
 

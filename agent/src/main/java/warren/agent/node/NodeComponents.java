@@ -30,6 +30,7 @@ import warren.agent.join.Rejoiner;
 import warren.agent.kernel.Kernel;
 import warren.agent.key.KeyFeature;
 import warren.agent.map.LiveMap;
+import warren.agent.map.Presence;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MemberListener;
 import warren.agent.member.SecretRotator;
@@ -110,7 +111,7 @@ final class NodeComponents {
                         host,
                         files,
                         gossip,
-                        id -> core.map().get().presence(id),
+                        id -> core.map().get().presence(id) == Presence.AGENTLESS,
                         services.secretRotation().orElse(null));
         BooleanSupplier overlap = () -> services.allowOverlap() || files.isOverlapAllowed();
         repeatedJoin = new RepeatedJoin(core, reconciler, overlap);

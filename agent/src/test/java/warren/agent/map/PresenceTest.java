@@ -20,9 +20,9 @@ class PresenceTest {
     @CsvSource({
         "false, DEAD,    false, SILENT,        EXPECTED",
         "true,  ALIVE,   false, SILENT,        EXPECTED",
-        "true,  SUSPECT, true,  PRESUMED,      SILENT",
-        "true,  SUSPECT, true,  SILENT,        SILENT",
-        "true,  DEAD,    true,  WITHOUT_AGENT, SILENT",
+        "true,  SUSPECT, true,  PRESUMED,      AGENTLESS",
+        "true,  SUSPECT, true,  SILENT,        AGENTLESS",
+        "true,  DEAD,    true,  WITHOUT_AGENT, AGENTLESS",
         "true,  DEAD,    false, PRESUMED,      PRESUMED_GONE",
         "true,  SUSPECT, false, SILENT,        GONE",
         "true,  DEAD,    false, FILTERED,      GONE"

@@ -178,7 +178,7 @@ public final class HealthAssessor {
         Set<NodeId> silent =
                 connections.silent().stream().map(SilentPeer::id).collect(Collectors.toSet());
         return map.get().peers().stream()
-                .filter(each -> !each.isAbsentEphemeral())
+                .filter(each -> !map.get().presence(each.id()).isAbsent())
                 .filter(each -> !silent.contains(each.id()) && isRelayed(each.id()))
                 .map(each -> each.record().name())
                 .sorted()

@@ -113,7 +113,8 @@ public record StatusReport(
         for (Member peer : core.map().get().peers()) {
             boolean alive = peer.state() == MemberState.ALIVE;
             aliveCount += alive ? 1 : 0;
-            if (!peer.isAbsentEphemeral() && !peer.record().content().epochs().contains(tag)) {
+            if (!core.map().get().presence(peer.id()).isAbsent()
+                    && !peer.record().content().epochs().contains(tag)) {
                 waiting.add(
                         new SecretStatus.Waiting(
                                 peer.record().name(), peer.id().toString(), alive));
