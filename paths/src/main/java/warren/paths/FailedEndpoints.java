@@ -137,11 +137,13 @@ final class FailedEndpoints {
         List<Endpoint> watched = new ArrayList<>();
         failures.forEach(
                 (endpoint, failure) -> {
-                    boolean mayHold = failure.evidence.mayShowFilter() && wanted.test(endpoint);
-                    if (!failure.repaired
-                            && ((waiting && count > 1)
-                                    || (mayHold
-                                            && (waiting || failure.evidence.filter() != null)))) {
+                    FilterEvidence evidence = failure.evidence;
+                    boolean mayShorten = waiting && count > 1; // the first backoff is the shortest
+                    boolean mayPrevent =
+                            evidence.mayShowFilter()
+                                    && wanted.test(endpoint)
+                                    && (waiting || evidence.filter() != null);
+                    if (!failure.repaired && (mayShorten || mayPrevent)) {
                         watched.add(endpoint);
                     }
                 });

@@ -35,7 +35,8 @@ final class FilterWatch {
             if (running.isSilent()) {
                 failed.unanswered(running.endpoint(), mayHaveExpired(running), now);
             } else {
-                failed.probesLost(running.endpoint(), running.filter(), now);
+                TunnelHealth filter = isUsed(running.peer(), now) ? running.filter() : null;
+                failed.probesLost(running.endpoint(), filter, now);
             }
             running = null;
         }
@@ -57,15 +58,18 @@ final class FilterWatch {
         return !known.relays().isEmpty() || !known.direct().contains(test.endpoint());
     }
 
+    /// A peer without traffic gets no trials, so there is nothing to protect from them.
+    private static boolean isUsed(Peer peer, PathTime now) {
+        return peer.endpoints().entryPoint()
+                || peer.path().activity().wasBusyWithin(Timings.FAILURE_MEMORY, now);
+    }
+
     private void enqueue(Peer peer, PathTime now) {
         PeerPath path = peer.path();
         if (path.failed().isEmpty()) {
             return;
         }
-        // A peer without traffic gets no trials, so there is nothing to protect.
-        boolean used =
-                peer.endpoints().entryPoint()
-                        || path.activity().wasBusyWithin(Timings.FAILURE_MEMORY, now);
+        boolean used = isUsed(peer, now);
         if (!peer.endpoints().alive() || !used) {
             path.failed().forgetFilters(now);
         }

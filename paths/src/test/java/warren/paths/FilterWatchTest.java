@@ -3,6 +3,7 @@ package warren.paths;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.paths.Times.ZERO;
 
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.cluster.node.NodeId;
+import warren.cluster.probe.Probe;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 
@@ -66,5 +68,26 @@ class FilterWatchTest {
 
         assertEquals(List.of(), probed);
         assertNull(failed.confirmed(later));
+    }
+
+    /// Such a peer is still tested during its backoff, and its filter must not come and go.
+    @Test
+    void aPeerWithoutTrafficShowsNoFilter() {
+        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
+        Topology topology =
+                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
+        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        PathTime start = ZERO.plus(Timings.FAILURE_MEMORY);
+        peer.path().failed().failed(FAILED, TunnelHealth.FILTERED, true, start);
+        ProbeLog probes = new ProbeLog();
+        FilterWatch watch = new FilterWatch(probes.requests, start);
+
+        for (int second = 0; second < 20; second++) {
+            PathTime now = start.plus(second * Timings.SECOND);
+            watch.run(List.of(peer), now);
+            probes.answer(length -> length == Probe.LENGTH, now);
+            assertNull(peer.path().failed().confirmed(now), second + " s");
+        }
+        assertTrue(probes.answered() > 1);
     }
 }
