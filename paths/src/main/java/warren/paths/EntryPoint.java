@@ -19,7 +19,9 @@ final class EntryPoint {
     private final Peer peer;
     private final EntryPoints.Outbox outbox;
     private final EntryTests tests;
-    private final RelayObstacles obstacles;
+    private final Relays relays;
+    private final RelayPortWatch relayPort;
+    private final HandshakeWatch handshakes;
 
     /// Only [#apply] changes the state.
     private EntryState state = new EntryState.Idle();
@@ -39,7 +41,9 @@ final class EntryPoint {
     private int livePeers;
 
     EntryPoint(Peer peer, EntryPoints.Outbox outbox, Relays relays, PathTime now) {
-        this.obstacles = new RelayObstacles(peer, outbox, relays, now);
+        this.relays = relays;
+        this.relayPort = new RelayPortWatch(now);
+        this.handshakes = new HandshakeWatch(peer, outbox::probe, now);
         this.peer = peer;
         this.outbox = outbox;
         this.tests = new EntryTests(now);
@@ -92,7 +96,7 @@ final class EntryPoint {
         return isSilent()
                 || peer.path().kind() == PathKind.WEBSOCKET_RELAY
                 || neededAsRelay
-                || obstacles.areHandshakesFiltered();
+                || handshakes.isFiltered();
     }
 
     private Endpoint loopback() {
@@ -103,7 +107,7 @@ final class EntryPoint {
     void answered(Endpoint at, PathTime now) {
         if (needsConnection() && at.equals(loopback())) {
             Endpoint left = peer.path().current();
-            if (left != null && obstacles.areHandshakesFiltered()) {
+            if (left != null && handshakes.isFiltered()) {
                 peer.path().leftFailing(left, TunnelHealth.FILTERED, now);
             }
             peer.path().fallBackTo(at, "the entry point answers over WebSocket", now);
@@ -118,7 +122,7 @@ final class EntryPoint {
     /// Notes that the entry point's relay has answered a registration at this endpoint.
     void registered(Endpoint at) {
         if (Loopback.role(at) == null) {
-            obstacles.portAnswered();
+            relayPort.reset();
         }
     }
 
@@ -136,17 +140,20 @@ final class EntryPoint {
     void run(Collection<Peer> peers, PeerSurvey survey, int alive, boolean watched, PathTime now) {
         neededAsRelay = peer.path().kind() == PathKind.RELAY && hasUnreachableClient(peers);
         boolean relaying = survey.loopbacks().contains(Loopback.relayOf(loopback()));
-        obstacles.run(survey.cutOff() > (peer.summary().cutOff() ? 1 : 0), relaying, now);
+        watchRelay(survey.cutOff() > (peer.summary().cutOff() ? 1 : 0), relaying, now);
         // The connection takes seconds, so it is prepared while the check runs to its end.
         boolean needed =
-                needsConnection() || obstacles.isPortSilent() || peer.health().isFailingCheck();
+                needsConnection() || relayPort.isSilent() || peer.health().isFailingCheck();
         if (relaying || loopback().equals(peer.path().current())) {
             apply(EntryState.Event.USED, now);
         } else {
             apply(needed ? EntryState.Event.NEEDED : EntryState.Event.UNNEEDED, now);
         }
-        obstacles.retryPort(isConnected(), now);
-        peer.setRelayPort(obstacles.port());
+        Endpoint tunnel = peer.path().current();
+        if (relayPort.takeRetry(isConnected(), now) && tunnel != null) {
+            outbox.register(peer, RelayEndpoints.of(tunnel));
+        }
+        peer.setRelayPort(relayPort.port());
 
         boolean works = unanswered == 0 && !peer.isFailing();
         livePeers = works ? alive : Math.clamp(livePeers, alive, peers.size());
@@ -156,6 +163,30 @@ final class EntryPoint {
             outbox.test(peer.id(), isSilent() && tests.hasAnyPassed() && isConnected());
         }
         probe(watched, now);
+    }
+
+    /// Looks for the two reasons why the relay may be of no use over UDP although the tunnel works.
+    ///
+    /// @param stranded whether another member runs, but is unreachable
+    /// @param relaying whether traffic uses the relay over WebSocket, as after the tunnel to the
+    ///     entry point has regained UDP
+    private void watchRelay(boolean stranded, boolean relaying, PathTime now) {
+        Endpoint tunnel = peer.path().current();
+        if (tunnel == null || !peer.kind(tunnel).isDirectUdp()) {
+            relayPort.reset();
+            handshakes.reset();
+            return;
+        }
+        boolean works = !peer.isFailing() && !peer.path().isUnproven();
+        boolean needed = stranded || relaying;
+        relayPort.observe(
+                works && needed && relays.isSilent(peer.id()),
+                needed || relays.isUsable(peer.id()));
+        if (!stranded) {
+            handshakes.reset();
+        } else if (works) {
+            handshakes.test(tunnel, now);
+        }
     }
 
     private boolean hasUnreachableClient(Collection<Peer> peers) {
@@ -195,6 +226,6 @@ final class EntryPoint {
         if (state instanceof EntryState.Reachable(PathTime since)) {
             due = PathTime.earlier(due, since.plus(Timings.ENTRY_START));
         }
-        return obstacles.dueAt(due, now);
+        return handshakes.dueAt(relayPort.dueAt(due), now);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.paths;
 
-/// What this node knows about the UDP port of an entry point's relay. See [RelayObstacles].
+/// What this node knows about the UDP port of an entry point's relay. See [RelayPortWatch].
 enum RelayPort {
     /// Nothing speaks against the port, or no WebSocket connection could replace it.
     OPEN,

@@ -20,6 +20,7 @@ class RelayObstaclesSimulationTest {
     private final SimulatedPaths httpsOnly = internet.addAtRandom(SimulatedNat.PORT_RESTRICTED);
     private SimulatedPaths node;
     private boolean filtersHandshakes;
+    private boolean lacksUdp;
 
     private void start(SimulatedNat nat) {
         node = internet.addAtRandom(nat);
@@ -29,6 +30,7 @@ class RelayObstaclesSimulationTest {
         internet.filter(
                 (from, to, wireguard, size) ->
                         involves(httpsOnly, from, to)
+                                || (lacksUdp && involves(node, from, to))
                                 || (filtersHandshakes && wireguard && isHandshake(size)));
         SimulatedGossip.start(internet);
     }
@@ -67,6 +69,39 @@ class RelayObstaclesSimulationTest {
         assertInstanceOf(SelectedPath.Relayed.class, node.path(httpsOnly));
         assertEquals(Set.of(), node.closedRelayPorts());
         assertEquals(Set.of(), node.connections());
+    }
+
+    /// The relay ignores packets from a former registration, so the path must follow at once.
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SYMMETRIC"})
+    void openingTheRelayPortHardlyInterruptsTraffic(SimulatedNat nat) {
+        start(nat);
+        internet.closeRelayPort((_, _) -> true);
+        internet.pass(90 * SECOND + internet.jitter(30 * SECOND));
+
+        internet.closeRelayPort((_, _) -> false);
+        for (int step = 0; step < 200; step++) {
+            internet.pass(SECOND / 10);
+            assertTrue(
+                    internet.nowNanos() - node.heardNanos(httpsOnly) < 3 * SECOND / 2,
+                    "step " + step);
+        }
+        assertInstanceOf(SelectedPath.Relayed.class, node.path(httpsOnly));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SYMMETRIC"})
+    void regainingUdpWithoutTheRelayPortKeepsTheRelayOnWebSocket(SimulatedNat nat) {
+        start(nat);
+        internet.closeRelayPort((_, _) -> true);
+        lacksUdp = true;
+        internet.pass(90 * SECOND + internet.jitter(30 * SECOND));
+        assertTrue(node.path(entry).isIndirect());
+
+        lacksUdp = false;
+        assertReaches(httpsOnly, 120);
+        assertFalse(node.path(entry).isIndirect());
+        assertEquals(Set.of(entry.id()), node.closedRelayPorts());
     }
 
     @ParameterizedTest
