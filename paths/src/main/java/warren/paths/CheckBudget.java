@@ -3,7 +3,6 @@ package warren.paths;
 
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.net.limit.TokenBucket;
 import warren.paths.TunnelCheck.Round;
@@ -15,7 +14,7 @@ final class CheckBudget {
     private static final int CONGESTED_PEERS = 3;
 
     /// Enough packets to find heavy loss on a few paths, and then five a second.
-    private final TokenBucket shared = new TokenBucket(800, TimeUnit.MILLISECONDS.toNanos(200));
+    private final TokenBucket shared = new TokenBucket(800, Timings.SHARED_BUDGET_REFILL);
 
     private boolean congested;
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.paths;
 
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.net.limit.TokenBucket;
 import warren.paths.TunnelCheck.Round;
@@ -19,7 +18,7 @@ final class CheckPace {
     private static final int CONGESTED_SLOWDOWN = 4;
 
     /// Enough to find heavy loss on two endpoints, and then one packet a second.
-    private final TokenBucket budget = new TokenBucket(400, TimeUnit.SECONDS.toNanos(1));
+    private final TokenBucket budget = new TokenBucket(400, Timings.PEER_BUDGET_REFILL);
 
     /// The length of a round, in multiples of [Timings#CHECK_ROUND].
     private int slowdown = 1;

@@ -31,13 +31,6 @@ public record Contact(
     public static final Contact NONE =
             new Contact(null, Instant.EPOCH, null, null, null, null, false, null);
 
-    /// WireGuard answers every packet within 10 s (whitepaper, section 6.5). A peer whose tunnel
-    /// was restarted answers after 15 s, when this node starts a handshake.
-    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(20);
-
-    /// Without a session a handshake is sent, and repeated after 5 s (section 6.4).
-    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(6);
-
     public boolean hasReceived() {
         return state != null && state.rxBytes() > 0;
     }
@@ -59,11 +52,14 @@ public record Contact(
 
     /// Since when the peer has not answered; null if it answers, or still has time to.
     public @Nullable Instant silentSince(Instant now) {
-        Duration timeout = hasSession(now) ? SESSION_TIMEOUT : HANDSHAKE_TIMEOUT;
+        Duration timeout =
+                Duration.ofNanos(
+                        hasSession(now) ? Timings.SESSION_SILENCE : Timings.HANDSHAKE_SILENCE);
         if (unansweredSince != null && !unansweredSince.plus(timeout).isAfter(now)) {
             return unansweredSince;
         }
-        return initiatingSince != null && !initiatingSince.plus(SESSION_TIMEOUT).isAfter(now)
+        return initiatingSince != null
+                        && !initiatingSince.plusNanos(Timings.SESSION_SILENCE).isAfter(now)
                 ? initiatingSince
                 : null;
     }

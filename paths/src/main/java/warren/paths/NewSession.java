@@ -12,7 +12,9 @@ public enum NewSession {
     /// If there is a session. A relay forwards only sessions that began through it.
     IF_ESTABLISHED,
 
-    /// Also if a handshake has begun. WireGuard would repeat that handshake only after 5 s.
+    /// Also if a handshake has begun. WireGuard would repeat that handshake only after 5 s. The
+    /// kernel
+    /// does not count a handshake that it could not send, so that one still waits.
     IF_BEGUN,
 
     /// Even if the device has sent nothing to the peer.

@@ -4,6 +4,7 @@ package warren.paths;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.net.Endpoint;
 import warren.net.PeerState;
@@ -17,8 +18,6 @@ final class PeerActivity {
 
     /// One keepalive follows received data. Through a NAT, another is sent every 25 s.
     private static final int KEEPALIVE_BYTES = 32;
-
-    private static final long KEEPALIVE_SECONDS = 25;
 
     /// The smallest message that is answered: a handshake initiation.
     private static final int INITIATION_BYTES = 148;
@@ -142,8 +141,9 @@ final class PeerActivity {
                 state.rxBytes() == 0
                         ? 0
                         : 1
-                                + Duration.between(lastReceived, wallTime).toSeconds()
-                                        / KEEPALIVE_SECONDS;
+                                + TimeUnit.NANOSECONDS.convert(
+                                                Duration.between(lastReceived, wallTime))
+                                        / Timings.NAT_KEEPALIVE;
         if (unanswered == null
                 && state.txBytes() - sentWhenReceived
                         >= keepalives * KEEPALIVE_BYTES + INITIATION_BYTES) {

@@ -377,9 +377,9 @@ final class PeerPath {
         return write == null ? null : write.endpoint();
     }
 
-    /// When the switch to [#pending] starts a new session. After a failure it always does, because
-    /// a
-    /// filter may drop only handshakes.
+    /// When the switch to [#pending] starts a new session. After a failed check, every switch
+    /// starts
+    /// a new session, because a filter may drop only handshakes.
     NewSession newSession() {
         if (write == null) {
             return NewSession.IF_NEEDED;

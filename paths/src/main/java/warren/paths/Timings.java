@@ -29,6 +29,18 @@ final class Timings {
     /// How long a live peer is unreachable before a node without NAT looks for relays.
     static final long CUT_OFF = 3 * SECOND;
 
+    // Reporting a silent peer, in the wall clock's time
+
+    /// WireGuard answers every packet within 10 s (whitepaper, section 6.5). A peer whose tunnel
+    /// was restarted answers after 15 s, when this node starts a handshake.
+    static final long SESSION_SILENCE = 20 * SECOND;
+
+    /// Without a session a handshake is sent, and repeated after 5 s (section 6.4).
+    static final long HANDSHAKE_SILENCE = 6 * SECOND;
+
+    /// How often the tunnel sends a keepalive through a NAT. A keepalive gets no answer.
+    static final long NAT_KEEPALIVE = 25 * SECOND;
+
     // Searching for an endpoint
 
     /// The probe interval of a search.
@@ -212,6 +224,12 @@ final class Timings {
 
     /// How long a path counts as congested after a late reply or a sign of loss.
     static final long CONGESTION_MEMORY = 30 * SECOND;
+
+    /// How often a congested path's budget for checks gains a packet.
+    static final long PEER_BUDGET_REFILL = SECOND;
+
+    /// How often the budget that all peers share gains a packet.
+    static final long SHARED_BUDGET_REFILL = 200 * MILLISECOND;
 
     /// The [PathClock] slows down by the typical round trip divided by this, in the host's time. A
     /// geostationary link stays below 2.

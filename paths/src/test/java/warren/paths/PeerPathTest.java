@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.paths.Times.ZERO;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -437,5 +438,27 @@ class PeerPathTest {
 
         assertEquals(RELAY, path.pending());
         assertEquals(NewSession.IF_BEGUN, path.newSession());
+    }
+
+    @Test
+    void eachTransitionIsReportedWithItsReason() {
+        List<List<Object>> reported = new ArrayList<>();
+        path =
+                new PeerPath(
+                        true,
+                        PeerPathTest::kind,
+                        (from, to, reason) -> reported.add(List.of(from, to, reason)),
+                        ZERO);
+
+        path.fallBackTo(RELAY, "the test says so", ZERO);
+        path.checkPassed(ZERO); // which keeps the state
+
+        assertEquals(
+                List.of(
+                        List.of(
+                                new PathState.Searching(null, ZERO),
+                                new PathState.Working(RELAY),
+                                new PathState.Replaced(RELAY, "the test says so"))),
+                reported);
     }
 }

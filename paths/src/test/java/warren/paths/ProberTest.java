@@ -84,5 +84,9 @@ class ProberTest {
         assertEquals(0, session.mtu(), "the other address has not been measured");
         session.observe(AT, 1_000_000, false, underlay, ZERO);
         assertEquals(1500, session.mtu());
+
+        session.observe(other, 1_000_000, false, underlay, ZERO);
+        session.observe(Endpoint.of(IpAddress.v4(4), 51820), 1_000_000, false, underlay, ZERO);
+        assertEquals(0, session.mtu(), "a third address inherits nothing");
     }
 }

@@ -15,8 +15,9 @@ class TimingsTest {
     private static final long HANDSHAKE_RETRY = 5 * SECOND;
     private static final long KEEPALIVE_TIMEOUT = 10 * SECOND;
 
-    /// Common NATs forget a UDP mapping after this much silence.
-    private static final long NAT_TIMEOUT = 30 * SECOND;
+    // The defaults of `nf_conntrack_udp_timeout`, after which a NAT forgets an unanswered packet.
+    private static final long LINUX_NAT_TIMEOUT = 30 * SECOND;
+    private static final long OPENWRT_NAT_TIMEOUT = 60 * SECOND;
 
     /// The manual promises another path within this time.
     private static final long FALLBACK_PROMISE = 30 * SECOND;
@@ -72,13 +73,20 @@ class TimingsTest {
 
     @Test
     void aRegistrationKeepsItsNatMapping() {
-        assertShorter(Timings.REGISTRATION_REFRESH, NAT_TIMEOUT);
+        assertShorter(Timings.REGISTRATION_REFRESH, LINUX_NAT_TIMEOUT);
+    }
+
+    @Test
+    void aPeerIsReportedAsSilentOnlyAfterWireguardHasTriedAgain() {
+        assertShorter(HANDSHAKE_RETRY, Timings.HANDSHAKE_SILENCE);
+        assertShorter(KEEPALIVE_TIMEOUT + HANDSHAKE_RETRY, Timings.SESSION_SILENCE);
     }
 
     /// The mapping that an unsolicited probe leaves in the peer's NAT spoils hole punching.
     @Test
     void laterUpgradesWaitUntilThePeersNatHasForgottenEarlierProbes() {
-        assertShorter(NAT_TIMEOUT, Timings.UPGRADE_PAUSES.get(2));
+        assertShorter(LINUX_NAT_TIMEOUT, Timings.UPGRADE_PAUSES.get(2));
+        assertShorter(OPENWRT_NAT_TIMEOUT, Timings.UPGRADE_PAUSES.get(3));
     }
 
     @Test
