@@ -235,6 +235,17 @@ final class ArchitectureTest {
                 .check(WARREN);
     }
 
+    /// The exception above must not let the two clients depend on each other.
+    @Test
+    void theApiDoesNotUseItsFacade() {
+        noClasses()
+                .that()
+                .resideInAPackage("warren.control.api")
+                .should()
+                .dependOnClassesThat(simpleNameEndingWith("ControlClient"))
+                .check(WARREN);
+    }
+
     @Test
     void onlyLibcLinksNativeCode() {
         noClasses()
