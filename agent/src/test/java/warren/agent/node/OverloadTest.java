@@ -55,15 +55,16 @@ class OverloadTest {
     void aCongestedLinkToOneNodeRecovers(int packetsPerSecond, int bufferMillis)
             throws IOException {
         MemoryHost node = agents.any().host();
-        assertRecovers(packetsPerSecond, bufferMillis, (_, to) -> to == node);
+        assertRecovers(packetsPerSecond, bufferMillis, RECOVERY, (_, to) -> to == node);
     }
 
-    /// This case fails without the limits on the rate of checks.
+    /// This case fails without the budgets for checks. The uplink carries half of what gossip may
+    /// need in a storm of suspicions, so the recovery takes two to four minutes.
     @Test
     @Tag("long")
     void aCongestedUplinkRecovers() throws IOException {
         MemoryHost node = agents.any().host();
-        assertRecovers(30, 300, (from, _) -> from == node);
+        assertRecovers(30, 300, RECOVERY.multipliedBy(2), (from, _) -> from == node);
     }
 
     /// The last case fails without the slowed clock.
@@ -72,7 +73,7 @@ class OverloadTest {
     @CsvSource({"70, 1000", "70, 5000", "35, 5000"})
     void anOverloadedMachineThatRunsAllNodesRecovers(int packetsPerNode, int bufferMillis)
             throws IOException {
-        assertRecovers(NODES * packetsPerNode, bufferMillis, (_, _) -> true);
+        assertRecovers(NODES * packetsPerNode, bufferMillis, RECOVERY, (_, _) -> true);
     }
 
     @Test
@@ -97,13 +98,16 @@ class OverloadTest {
     }
 
     private void assertRecovers(
-            int packetsPerSecond, int bufferMillis, BiPredicate<MemoryHost, MemoryHost> affected)
+            int packetsPerSecond,
+            int bufferMillis,
+            Duration recovery,
+            BiPredicate<MemoryHost, MemoryHost> affected)
             throws IOException {
         var queue =
                 new Bottleneck(agents.network(), packetsPerSecond, Duration.ofMillis(bufferMillis));
         agents.network().congest(queue, affected);
         queue.flood(FLOOD);
-        agents.pass(FLOOD.plus(RECOVERY));
+        agents.pass(FLOOD.plus(recovery));
 
         long _ = queue.takePacketCount();
         agents.pass(Duration.ofSeconds(20));
