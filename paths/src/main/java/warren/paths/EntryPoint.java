@@ -42,7 +42,7 @@ final class EntryPoint {
 
     EntryPoint(Peer peer, EntryPoints.Outbox outbox, Relays relays, PathTime now) {
         this.relays = relays;
-        this.relayPort = new RelayPortWatch(now);
+        this.relayPort = new RelayPortWatch(peer, outbox::probe, now);
         this.handshakes = new HandshakeWatch(peer, outbox::probe, now);
         this.peer = peer;
         this.outbox = outbox;
@@ -179,9 +179,11 @@ final class EntryPoint {
         }
         boolean works = !peer.isFailing() && !peer.path().isUnproven();
         boolean needed = stranded || relaying;
-        relayPort.observe(
-                works && needed && relays.isSilent(peer.id()),
-                needed || relays.isUsable(peer.id()));
+        if (!needed && !relays.isUsable(peer.id())) {
+            relayPort.reset();
+        } else if (works && needed && relays.isSilent(peer.id())) {
+            relayPort.test(tunnel, now);
+        }
         if (!stranded) {
             handshakes.reset();
         } else if (works) {

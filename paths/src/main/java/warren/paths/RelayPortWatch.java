@@ -1,17 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.paths;
 
+import warren.cluster.probe.Probe;
+import warren.net.Endpoint;
+
 /// Finds out whether the UDP port of an entry point's relay is closed, although the tunnel to the
 /// entry point works. This node then registers with the relay over WebSocket, and keeps trying the
 /// port.
 final class RelayPortWatch {
+    private final Peer peer;
+    private final FilterTest.Sender sender;
     private boolean silent;
     private RelayPort port = RelayPort.OPEN;
+
+    /// How often the port has answered, or has ceased to matter.
+    private long resets;
+
+    private PathTime testAt;
 
     /// Means nothing while the port is open.
     private PathTime retryAt;
 
-    RelayPortWatch(PathTime now) {
+    RelayPortWatch(Peer peer, FilterTest.Sender sender, PathTime now) {
+        this.peer = peer;
+        this.sender = sender;
+        this.testAt = now;
         this.retryAt = now;
     }
 
@@ -24,10 +37,23 @@ final class RelayPortWatch {
         return port;
     }
 
-    /// @param suspected whether the relay is needed and silent, while the tunnel works
-    /// @param stillNeeded whether a port that is known to be silent still matters
-    void observe(boolean suspected, boolean stillNeeded) {
-        silent = silent ? stillNeeded : suspected;
+    /// Call this while registrations go unanswered. On a saturated link their replies are merely
+    /// late, so the port counts as silent only if a later probe of the tunnel's port overtakes
+    /// them.
+    void test(Endpoint tunnel, PathTime now) {
+        if (silent || now.isBefore(testAt)) {
+            return;
+        }
+        testAt = now.plus(Timings.ENTRY_PROBE);
+        long resetsBefore = resets;
+        sender.probe(
+                peer,
+                tunnel,
+                Probe.LENGTH,
+                (_, _) -> {
+                    silent |= resets == resetsBefore;
+                    return silent;
+                });
     }
 
     /// Returns whether to register over UDP now.
@@ -46,8 +72,9 @@ final class RelayPortWatch {
         return true;
     }
 
-    /// Forgets the silence, because the port has answered or the tunnel no longer uses UDP.
+    /// Forgets the silence, because the port has answered or no longer matters.
     void reset() {
+        resets++;
         silent = false;
         port = RelayPort.OPEN;
     }

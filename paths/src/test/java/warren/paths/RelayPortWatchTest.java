@@ -6,15 +6,29 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.paths.Times.ZERO;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import warren.cluster.node.NodeId;
+import warren.net.Endpoint;
+import warren.net.IpAddress;
 
 class RelayPortWatchTest {
-    private final RelayPortWatch watch = new RelayPortWatch(ZERO);
+    private static final Endpoint TUNNEL = Endpoint.of(IpAddress.v4(1), 51820);
+
+    private final PeerEndpoints member =
+            Topologies.member(new NodeId(0, 1), List.of(TUNNEL), List.of());
+    private final Topology topology =
+            Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
+    private final Peer peer =
+            new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+    private final ProbeLog probes = new ProbeLog();
+    private final RelayPortWatch watch = new RelayPortWatch(peer, probes.requests::probe, ZERO);
 
     /// A relay that is only restarting answers the retry, and must not be reported.
     @Test
     void aSilentPortCountsAsClosedOnlyAfterARetry() {
-        watch.observe(true, true);
+        watch.test(TUNNEL, ZERO);
+        probes.answer(_ -> true, ZERO);
         assertFalse(watch.takeRetry(false, ZERO));
         assertEquals(RelayPort.OPEN, watch.port(), "no connection could replace the port");
 
@@ -27,12 +41,13 @@ class RelayPortWatchTest {
     }
 
     @Test
-    void aSilentPortIsAvoidedForAsLongAsTheRelayIsNeeded() {
-        watch.observe(true, true);
-        watch.observe(false, true);
-        assertTrue(watch.isSilent());
+    void lateRepliesOnASaturatedLinkAreNoSignOfAClosedPort() {
+        watch.test(TUNNEL, ZERO);
+        assertFalse(watch.isSilent());
 
-        watch.observe(false, false);
+        watch.reset(); // the reply to a registration, which was sent before the probe
+        probes.answer(_ -> true, ZERO);
+
         assertFalse(watch.isSilent());
     }
 }
