@@ -191,7 +191,7 @@ public record Doctor(
         if (!entryPoints.isEmpty()) {
             return CheckResult.inconclusive(
                     "UDP",
-                    "gets no reply from "
+                    "does not carry the tunnel to "
                             + entryPoints
                             + ", so traffic uses WebSocket, which is slower");
         }

@@ -57,12 +57,12 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
                 return CheckResult.passed(about, "this node can connect to " + all.get(i));
             }
         }
-        if (all.isEmpty()) {
-            return CheckResult.inconclusive(
-                    about, "this node has no route to any address of the other node");
-        }
         String self = map.get().own().name();
         String other = node.record().name();
+        if (all.isEmpty()) {
+            return CheckResult.inconclusive(
+                    about, self + " has no route to any address of " + other);
+        }
         String failure = self + " cannot connect to " + other;
         if (!nat.equals(NO_NAT) && !node.record().content().relays().isEmpty()) {
             return CheckResult.inconclusive(

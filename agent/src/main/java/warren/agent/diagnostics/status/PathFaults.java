@@ -133,10 +133,33 @@ public final class PathFaults {
 
     /// One finding for each kind of fault that keeps peers on a relay or on WebSocket.
     public static List<Diagnosis> detours(NetworkMap map) {
+        return detours(map, PathFaults::avoided);
+    }
+
+    private static List<Diagnosis> detours(
+            NetworkMap map, Function<PathSnapshot.Path, @Nullable TunnelHealth> faultOf) {
         return grouped(
-                map,
-                path -> path.selected().isIndirect() ? path.avoided() : null,
-                (fault, peers) -> detour(fault, peers, map.view().hasEntryPoint()));
+                map, faultOf, (fault, peers) -> detour(fault, peers, map.view().hasEntryPoint()));
+    }
+
+    private static @Nullable TunnelHealth avoided(PathSnapshot.Path path) {
+        return path.selected().isIndirect() ? path.avoided() : null;
+    }
+
+    /// Those of the [#detours] and [#closedRelayPorts] that concern the path to one peer.
+    public static List<Diagnosis> reasonsForPath(NetworkMap map, NodeId peer) {
+        PathSnapshot.Path path = map.paths().paths().get(peer);
+        if (path == null) {
+            return List.of();
+        }
+        TunnelHealth fault = avoided(path);
+        List<Diagnosis> reasons =
+                new ArrayList<>(detours(map, each -> avoided(each) == fault ? fault : null));
+        NodeId relay = path.selected() instanceof SelectedPath.WebSocket it ? it.by() : null;
+        if (relay != null && map.paths().closedRelayPorts().contains(relay)) {
+            reasons.add(closedRelayPort(map.name(relay)));
+        }
+        return reasons;
     }
 
     /// Groups the reachable peers by the fault of their path, and describes each group.

@@ -193,6 +193,11 @@ record PathInspection(
         return new PathInspection(silence, connected, unasked, all, others, unrelated, checks);
     }
 
+    PathInspection withOthers(List<Diagnosis> more) {
+        List<Diagnosis> all = Stream.concat(others.stream(), more.stream()).toList();
+        return new PathInspection(silence, connected, unasked, faults, all, unrelated, checks);
+    }
+
     boolean blamesTimeouts() {
         return hasFailedTunnel() || faults.stream().anyMatch(PathInspection::isFromTimeout);
     }

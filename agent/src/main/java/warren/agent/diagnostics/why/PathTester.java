@@ -21,6 +21,7 @@ import warren.agent.diagnostics.status.PeerTester;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
@@ -254,9 +255,11 @@ public record PathTester(
             return PathInspection.local(
                     connection, own, found, exists(to), isDevice(from) || isDevice(to));
         }
-        SelectedPath path = map.get().path(evidence.id());
+        NetworkMap now = map.get();
+        SelectedPath path = now.path(evidence.id());
         return PathInspection.remote(
-                connection, own, found, evidence, path != null && path.isIndirect());
+                        connection, own, found, evidence, path != null && path.isIndirect())
+                .withOthers(PathFaults.reasonsForPath(now, evidence.id()));
     }
 
     /// A single slow reply may have waited for a handshake or a retransmission, so the round trip
