@@ -7,6 +7,8 @@ import java.util.Locale;
 import warren.agent.firewall.NftScript.Hook;
 import warren.agent.kernel.VxlanDevice;
 import warren.linux.netfilter.Nftables;
+import warren.net.port.FixedPorts;
+import warren.net.port.Loopback;
 
 /// Two named counters for one kind of packet, before and after the host's own filters. The
 /// difference is what those filters dropped since the table was loaded. At a hook without
@@ -31,7 +33,10 @@ enum CounterPair {
     DEVICES_IN,
 
     /// Devices' queries at the resolver's fallback port.
-    DEVICE_DNS;
+    DEVICE_DNS,
+
+    /// From the WebSocket process to the relay, on the loopback interface of an entry point.
+    WEBSOCKET_TO_RELAY;
 
     /// The highest UDP port that [#addOverlay] counts.
     static final int LAST_PORT = 822;
@@ -43,14 +48,25 @@ enum CounterPair {
             "ip6 saddr $nodes ip6 daddr $nodes udp dport " + AGENT_PORTS;
 
     /// Declares all counters, and counts the packets that arrive and leave on the underlay.
+    ///
+    /// @param relay whether this node may run a relay
     static void addUnderlay(
-            NftScript script, List<NftRuleset.VxlanSender> senders, NftRuleset.Devices devices) {
+            NftScript script,
+            boolean relay,
+            List<NftRuleset.VxlanSender> senders,
+            NftRuleset.Devices devices) {
         for (CounterPair pair : values()) {
             script.counter(pair.counter("offered"));
             script.counter(pair.counter("passed"));
         }
         TUNNEL_IN.addInput(script, "udp dport $port");
         TUNNEL_OUT.addOutput(script, "udp sport $port");
+        if (relay) {
+            WEBSOCKET_TO_RELAY.addInput(
+                    script,
+                    "udp sport %d udp dport %d iifname \"lo\""
+                            .formatted(Loopback.PORT, FixedPorts.RELAY));
+        }
         if (!devices.all().isEmpty()) {
             DEVICES_IN.addInput(script, "udp dport " + devices.port());
         }

@@ -14,6 +14,7 @@ import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.port.FixedPorts;
 
 /// Turns losses into findings.
 record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
@@ -88,6 +89,13 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                             "firewall drops all packets from devices",
                             "allow UDP " + rules.devices().port(),
                             AcceptRule.inbound(rules.devices().port()));
+            case WEBSOCKET_TO_RELAY ->
+                    finding(
+                                    ProblemCode.RELAY_FAILED,
+                                    "firewall drops all packets from WebSocket clients to its relay",
+                                    "allow UDP " + FixedPorts.RELAY + ", also over loopback,",
+                                    AcceptRule.inbound(FixedPorts.RELAY))
+                            .because("those clients cannot reach other members through this node");
             case VXLAN_IN ->
                     vxlan(
                             "inbound",

@@ -184,7 +184,7 @@ public record NftRuleset(
         IsolationRules.addForwarding(script, isolation, borrowed, !access.targets().isEmpty());
         rules.addFilters(counted ? refused : null, !missing.contains(NftFeature.CONNECTION_LABELS));
         if (counted) {
-            CounterPair.addUnderlay(script, senders, devices);
+            CounterPair.addUnderlay(script, ports.relay != 0, senders, devices);
         }
         ShortcutRules.addInput(script);
         if (counted) {

@@ -36,6 +36,7 @@ public final class FirewallSamples {
                 firewalld.describe(CounterPair.FORWARD4, "all"),
                 behind().describe(CounterPair.ESTABLISHED4, "all"),
                 ufw.describe(CounterPair.DEVICES_IN, "all"),
+                nftables.describe(CounterPair.WEBSOCKET_TO_RELAY, "all"),
                 ufw.describe(CounterPair.VXLAN_IN, "all"),
                 firewalld.describe(CounterPair.DNS, "all"),
                 nftables.describe(CounterPair.NEIGHBOUR_DISCOVERY, "all"),
