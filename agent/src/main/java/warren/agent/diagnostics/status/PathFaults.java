@@ -125,7 +125,7 @@ public final class PathFaults {
                 .of(
                         "the relay of %s does not answer on UDP %d"
                                 .formatted(entryPoint, RelayOptions.PORT))
-                .because("relayed traffic uses WebSocket instead, which is slower")
+                .because("this node can use that relay only over WebSocket, which is slower")
                 .fix(
                         "open UDP %d between this node and %s"
                                 .formatted(RelayOptions.PORT, entryPoint));
