@@ -71,7 +71,8 @@ final class CheckPace {
         return now.isBefore(lossyUntil) || isLate(now);
     }
 
-    private boolean isLate(PathTime now) {
+    /// Whether a reply has lately taken more than a second.
+    boolean isLate(PathTime now) {
         return now.isBefore(lateUntil);
     }
 

@@ -8,9 +8,11 @@ import warren.net.Endpoint;
 /// Decides when the tunnel to one peer needs a [TunnelCheck], and applies the result to the peer's
 /// path.
 final class PeerHealth {
-    /// Traffic during a check above which loss is put down to congestion. Another path would not
-    /// help against that.
+    /// Traffic during a check of the usual length, above which loss is put down to congestion.
+    /// Another path would not help against that.
     private static final long CONGESTED_BYTES = 1_000_000;
+
+    private static final long USUAL_CHECK_NANOS = TunnelCheck.ROUNDS * Timings.CHECK_ROUND;
 
     enum Need {
         /// A check would start a handshake with a peer that is unused or gone.
@@ -28,6 +30,7 @@ final class PeerHealth {
     private @Nullable TunnelCheck check;
     private long sentAtStart;
     private long receivedAtStart;
+    private PathTime startedAt;
     private PathTime endedAt;
     private long receivedAtEnd;
 
@@ -51,6 +54,7 @@ final class PeerHealth {
     PeerHealth(PeerPath path, PathTime now) {
         this.path = path;
         this.pace = new CheckPace(now);
+        this.startedAt = now;
         this.endedAt = now;
     }
 
@@ -156,13 +160,18 @@ final class PeerHealth {
     void start(PathTime now) {
         check = new TunnelCheck(onTrial, health == TunnelHealth.LOSSY, answersPings);
         pace.restart(now);
+        startedAt = now;
         sentAtStart = path.activity().sentBytes();
         receivedAtStart = path.activity().receivedBytes();
     }
 
-    private boolean carriesBulkTraffic() {
+    /// A check that waits for its budget can take minutes, in which even a broken path carries a
+    /// megabyte. Late replies show congestion by themselves, so then any length counts as usual.
+    private boolean carriesBulkTraffic(PathTime now) {
         long sent = path.activity().sentBytes() - sentAtStart;
-        return sent + path.activity().receivedBytes() - receivedAtStart > CONGESTED_BYTES;
+        long bytes = sent + path.activity().receivedBytes() - receivedAtStart;
+        long lengths = pace.isLate(now) ? 1 : Math.max(1, now.since(startedAt) / USUAL_CHECK_NANOS);
+        return bytes > lengths * CONGESTED_BYTES;
     }
 
     void passed(PathTime now) {
@@ -172,7 +181,7 @@ final class PeerHealth {
     }
 
     void failed(TunnelHealth reason, PathTime now) {
-        if (!onTrial && reason == TunnelHealth.LOSSY && carriesBulkTraffic()) {
+        if (!onTrial && reason == TunnelHealth.LOSSY && carriesBulkTraffic(now)) {
             passed(now);
             return;
         }

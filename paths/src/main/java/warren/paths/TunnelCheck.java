@@ -26,10 +26,9 @@ final class TunnelCheck {
     /// path that delivers 70% in 55%.
     private static final int BURST = 8;
 
+    /// Each reason for doubt adds one: a trial or earlier heavy loss, and heavy loss during this
+    /// check. A false pass would move traffic from a path that works, or end a true report.
     private static final int QUORUM = 6;
-
-    /// For a trial, or after heavy loss. A false pass would move traffic from a path that works.
-    private static final int DOUBTFUL_QUORUM = 7;
 
     /// From the weakest evidence to the strongest.
     enum Reply {
@@ -144,8 +143,9 @@ final class TunnelCheck {
     }
 
     private int quorum(Round request) {
-        if (doubtful || lostMostBefore(request)) {
-            return DOUBTFUL_QUORUM;
+        int doubts = (doubtful ? 1 : 0) + (lostMostBefore(request) ? 1 : 0);
+        if (doubts > 0) {
+            return QUORUM + doubts;
         }
         return request.isLate() || request.large > 1 ? QUORUM : 1;
     }

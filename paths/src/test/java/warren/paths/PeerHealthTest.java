@@ -49,6 +49,20 @@ class PeerHealthTest {
         assertEquals(expected, health.health());
     }
 
+    @ParameterizedTest
+    @CsvSource({"9000000, 10, LOSSY", "11000000, 10, PRESUMED", "1100000, 2000, PRESUMED"})
+    void aCheckThatLastsAMinuteNeedsMoreTrafficUnlessRepliesAreLate(
+            long bytes, long roundTripMillis, TunnelHealth expected) {
+        PathTime end = ZERO.plus(Timings.MINUTE);
+        health.pace().replied(roundTripMillis * Timings.MILLISECOND);
+        boolean _ = health.pace().tick(health.check(), end);
+        received(bytes);
+
+        health.failed(TunnelHealth.LOSSY, end);
+
+        assertEquals(expected, health.health());
+    }
+
     @Test
     void aCheckThatPassesWhileTheAgentIsDownProvesTheTunnel() {
         health.update(false, ZERO);

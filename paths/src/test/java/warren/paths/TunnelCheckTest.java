@@ -47,11 +47,11 @@ class TunnelCheckTest {
 
     /// Runs checks of a path that delivers this share of the requests, and returns the percentage
     /// that pass.
-    private static double passRate(boolean trial, double delivered) {
+    private static double passRate(boolean trial, boolean lossy, double delivered) {
         Random random = new Random(Long.getLong("warren.seed", 1));
         int passes = 0;
         for (int i = 0; i < 10_000; i++) {
-            TunnelCheck check = new TunnelCheck(trial, false, true);
+            TunnelCheck check = new TunnelCheck(trial, lossy, true);
             boolean passed = false;
             while (!passed && check.failure() == null) {
                 TunnelCheck.Round round = send(check);
@@ -72,7 +72,15 @@ class TunnelCheckTest {
         "false, 0.7, 99.8, 100"
     })
     void tellsHeavyFromModerateLoss(boolean trial, double delivered, double min, double max) {
-        double rate = passRate(trial, delivered);
+        double rate = passRate(trial, false, delivered);
+        assertTrue(min <= rate && rate <= max, rate + "% passed");
+    }
+
+    /// A path with heavy loss is checked again and again, and a lucky pass would end its report.
+    @ParameterizedTest
+    @CsvSource({"0.3, 0, 0.7", "0.7, 85, 100", "0.9, 99.9, 100"})
+    void afterHeavyLossOnlyARealImprovementPasses(double delivered, double min, double max) {
+        double rate = passRate(false, true, delivered);
         assertTrue(min <= rate && rate <= max, rate + "% passed");
     }
 
