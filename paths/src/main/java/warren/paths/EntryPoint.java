@@ -42,8 +42,8 @@ final class EntryPoint {
 
     EntryPoint(Peer peer, EntryPoints.Outbox outbox, Relays relays, PathTime now) {
         this.relays = relays;
-        this.relayPort = new RelayPortWatch(peer, outbox::probe, now);
-        this.handshakes = new HandshakeWatch(peer, outbox::probe, now);
+        this.relayPort = new RelayPortWatch(peer, outbox, now);
+        this.handshakes = new HandshakeWatch(peer, outbox, now);
         this.peer = peer;
         this.outbox = outbox;
         this.tests = new EntryTests(now);

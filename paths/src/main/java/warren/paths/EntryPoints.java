@@ -17,12 +17,9 @@ final class EntryPoints {
     /// in the order of their IDs. The others are [SpareEntryPoints].
     static final int MAX = 8;
 
-    interface Outbox {
+    interface Outbox extends PathRequests.Sender {
         /// Probes the entry point at an endpoint.
         void probe(Peer entryPoint, Endpoint to);
-
-        /// Sends a probe of this length, whose reply only the handler gets.
-        void probe(Peer entryPoint, Endpoint to, int length, PathRequests.ProbeHandler handler);
 
         /// Registers with the entry point's relay. A reply leads to [#registered].
         void register(Peer entryPoint, Endpoint relay);

@@ -10,10 +10,6 @@ import warren.net.Endpoint;
 /// A plain probe ends the burst. Its reply shows that the peer is there, and arrives after the
 /// replies to all other probes.
 final class FilterTest {
-    interface Sender {
-        void probe(Peer peer, Endpoint to, int length, PathRequests.ProbeHandler handler);
-    }
-
     interface Listener {
         /// Called after each reply. Returns whether [PathFinder#run] is due.
         boolean replied(PathTime now);
@@ -44,13 +40,13 @@ final class FilterTest {
         return endpoint;
     }
 
-    void send(Sender sender, Listener listener) {
+    void send(PathRequests.Sender sender, Listener listener) {
         send(handshakeProbes, ProbeLengths.HANDSHAKE, sender, listener);
         send(dataProbes, ProbeLengths.DATA, sender, listener);
         send(1, Probe.LENGTH, sender, listener);
     }
 
-    private void send(int count, int length, Sender sender, Listener listener) {
+    private void send(int count, int length, PathRequests.Sender sender, Listener listener) {
         for (int i = 0; i < count; i++) {
             sender.probe(
                     peer,

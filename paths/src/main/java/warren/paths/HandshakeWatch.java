@@ -16,14 +16,14 @@ final class HandshakeWatch {
     private static final int HANDSHAKE_PROBES = 3;
 
     private final Peer peer;
-    private final FilterTest.Sender sender;
+    private final PathRequests.Sender sender;
 
     /// The tests in a row in which only the plain probe was answered.
     private int filteredTests;
 
     private PathTime testAt;
 
-    HandshakeWatch(Peer peer, FilterTest.Sender sender, PathTime now) {
+    HandshakeWatch(Peer peer, PathRequests.Sender sender, PathTime now) {
         this.peer = peer;
         this.sender = sender;
         this.testAt = now;

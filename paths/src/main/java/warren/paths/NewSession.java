@@ -13,8 +13,7 @@ public enum NewSession {
     IF_ESTABLISHED,
 
     /// Also if a handshake has begun. WireGuard would repeat that handshake only after 5 s. The
-    /// kernel
-    /// does not count a handshake that it could not send, so that one still waits.
+    /// kernel does not count a handshake that it could not send, so such a handshake still waits.
     IF_BEGUN,
 
     /// Even if the device has sent nothing to the peer.

@@ -18,6 +18,11 @@ final class PathRequests {
         boolean onReply(Probe reply, PathTime now);
     }
 
+    /// Sends a probe of this length, whose reply only the handler gets.
+    interface Sender {
+        void probe(Peer peer, Endpoint to, int length, ProbeHandler handler);
+    }
+
     interface EchoHandler {
         /// Returns whether the reply has changed a path, so that [PathFinder#run] is due.
         ///

@@ -9,7 +9,7 @@ import warren.net.Endpoint;
 /// port.
 final class RelayPortWatch {
     private final Peer peer;
-    private final FilterTest.Sender sender;
+    private final PathRequests.Sender sender;
     private boolean silent;
     private RelayPort port = RelayPort.OPEN;
 
@@ -21,7 +21,7 @@ final class RelayPortWatch {
     /// Means nothing while the port is open.
     private PathTime retryAt;
 
-    RelayPortWatch(Peer peer, FilterTest.Sender sender, PathTime now) {
+    RelayPortWatch(Peer peer, PathRequests.Sender sender, PathTime now) {
         this.peer = peer;
         this.sender = sender;
         this.testAt = now;
