@@ -42,6 +42,7 @@ final class EndpointSearch {
     private final UpgradeSchedule schedule;
 
     private List<Endpoint> direct = List.of();
+    private PathTime punchAt;
 
     /// The source of the peer's last probe. It may be the only port that its NAT maps for this
     /// node.
@@ -63,6 +64,7 @@ final class EndpointSearch {
         this.fallbacks = fallbacks;
         this.attempt = new ProbeAttempt(now);
         this.schedule = new UpgradeSchedule(now);
+        this.punchAt = now;
     }
 
     /// The endpoints in the peer's record.
@@ -110,6 +112,16 @@ final class EndpointSearch {
             start(false, now);
         }
         attempt.hurry(now);
+    }
+
+    /// Returns the endpoints to probe at once, because the peer has called. The peer takes the reply
+    /// to mean that this node's NAT has a mapping for it, so the probes cannot wait for a round.
+    List<Endpoint> punch(PathTime now) {
+        if (now.isBefore(punchAt)) {
+            return List.of();
+        }
+        punchAt = now.plus(Timings.SEARCH);
+        return direct;
     }
 
     void stop() {

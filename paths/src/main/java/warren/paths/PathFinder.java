@@ -219,9 +219,11 @@ final class PathFinder {
         if (!peer.kind(from.withoutSource()).isDirectUdp()) {
             return false;
         }
-        return isInsideTunnel(peer, from)
-                ? peer.path().called(now)
-                : peer.path().probedFrom(from.withoutSource(), now);
+        if (!isInsideTunnel(peer, from)) {
+            return peer.path().probedFrom(from.withoutSource(), now);
+        }
+        peer.path().called(now).forEach(at -> reach(peer, at, 0));
+        return peer.path().isRelayed();
     }
 
     /// Whether a probe from this endpoint came through the tunnel.
@@ -283,7 +285,8 @@ final class PathFinder {
     private void probe(Peer peer, PathTime now) {
         EndpointSearch.Round round = peer.path().next(now);
         round.direct().forEach(at -> reach(peer, at, round.hops()));
-        if (round.call()) {
+        // The peer answers a call from its current endpoints, which this node must have probed.
+        if (round.call() && peer.path().isUpToDate(peer.endpoints())) {
             call(peer);
         }
     }

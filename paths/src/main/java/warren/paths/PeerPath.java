@@ -227,14 +227,20 @@ final class PeerPath {
         return !works() && probedFrom(endpoint, now);
     }
 
-    /// Notes a call from the peer, which is trying to reach this node directly.
+    /// Notes a call from the peer, which is trying to reach this node directly. A path that seems
+    /// to be lost has then roamed to a relay, but the tunnel has not been observed since.
     ///
-    /// @return whether to call [#next] now
-    boolean called(PathTime now) {
+    /// @return the endpoints to probe at once
+    List<Endpoint> called(PathTime now) {
         if (isRelayed()) {
             search.join(now);
         }
-        return isRelayed();
+        return isRelayed() || !works() ? search.punch(now) : List.of();
+    }
+
+    /// Whether the search has these endpoints of the peer yet; see [#update].
+    boolean isUpToDate(PeerEndpoints endpoints) {
+        return search.direct().equals(endpoints.direct());
     }
 
     /// Notes the peer's reply to a call.
@@ -378,8 +384,7 @@ final class PeerPath {
     }
 
     /// When the switch to [#pending] starts a new session. After a failed check, every switch
-    /// starts
-    /// a new session, because a filter may drop only handshakes.
+    /// starts a new session, because a filter may drop only handshakes.
     NewSession newSession() {
         if (write == null) {
             return NewSession.IF_NEEDED;

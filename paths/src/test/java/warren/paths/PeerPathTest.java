@@ -314,7 +314,7 @@ class PeerPathTest {
         secondsUntil(RELAY);
         pass(30);
         assertEquals(List.of(), path.next(new PathTime(nowNanos)).direct());
-        assertTrue(path.called(new PathTime(nowNanos)));
+        assertEquals(direct, path.called(new PathTime(nowNanos)));
         assertEquals(direct, path.next(new PathTime(nowNanos)).direct());
     }
 
@@ -342,6 +342,14 @@ class PeerPathTest {
         hidden = true;
         path.update(reach(), relays, new PathTime(nowNanos));
         assertEquals(List.of(NEAR), path.next(new PathTime(nowNanos)).direct());
+    }
+
+    @Test
+    void aCallOpensTheNatEvenIfTheRelayedSessionHasNotBeenObserved() {
+        hidden = true;
+        path.update(reach(), relays, new PathTime(nowNanos));
+        assertEquals(direct, path.called(new PathTime(nowNanos)));
+        assertEquals(List.of(), path.called(new PathTime(nowNanos)), "rate limit");
     }
 
     @Test
