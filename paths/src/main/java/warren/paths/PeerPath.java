@@ -98,7 +98,7 @@ final class PeerPath {
     ///
     /// @param endpoint null if the peer has none, or one inside the tunnel
     void observe(PeerState device, @Nullable Endpoint endpoint, Instant wallTime, PathTime now) {
-        if (write != null && write.isOver(endpoint, now)) {
+        if (write != null && (write.isOver(endpoint, now) || overtakesRelay(endpoint))) {
             write = null;
         }
         if (write == null && !Objects.equals(endpoint, current())) {
@@ -112,6 +112,15 @@ final class PeerPath {
         } else if (works() && activity.isUnanswered(now)) {
             applyLoss(Signal.UNANSWERED, now);
         }
+    }
+
+    /// Whether the peer has connected over WebSocket while the switch to a relay was pending. That
+    /// switch would pull the peer back to UDP, which it has just left.
+    private boolean overtakesRelay(@Nullable Endpoint observed) {
+        return observed != null
+                && isRelayed()
+                && kinds.apply(observed) == PathKind.WEBSOCKET_CLIENT
+                && !observed.equals(activity.contact().lastSource());
     }
 
     private void roamed(@Nullable Endpoint endpoint, PathTime now) {

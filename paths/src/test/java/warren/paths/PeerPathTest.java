@@ -353,6 +353,19 @@ class PeerPathTest {
     }
 
     @Test
+    void aPendingSwitchToARelayGivesWayToAPeerThatConnectsOverWebSocket() {
+        working = Set.of(FAR);
+        secondsUntil(FAR);
+        pass(10);
+        path.fallBackTo(RELAY, "a test", new PathTime(nowNanos));
+
+        observe(CLIENT, received + 100, sent);
+
+        assertNull(path.pending());
+        assertEquals(CLIENT, path.current());
+    }
+
+    @Test
     void probesTheSourceOfThePeersProbe() {
         Endpoint mapped = endpoint("192.0.2.1", 40_112);
         working = Set.of(RELAY, mapped);
