@@ -114,8 +114,8 @@ final class EndpointSearch {
         attempt.hurry(now);
     }
 
-    /// Returns the endpoints to probe at once, because the peer has called. The peer takes the reply
-    /// to mean that this node's NAT has a mapping for it, so the probes cannot wait for a round.
+    /// Returns the endpoints to probe at once, because the peer has called. The peer takes the
+    /// reply to mean that this node's NAT has a mapping for it, so these cannot wait for a round.
     List<Endpoint> punch(PathTime now) {
         if (now.isBefore(punchAt)) {
             return List.of();
