@@ -41,6 +41,10 @@ final class PeerHealth {
     /// Whether the peer's kernel answered a ping in the last check.
     private boolean answersPings;
 
+    /// Whether a check has pointed to heavy loss since the last check that passed. Such loss can
+    /// also leave a whole check unanswered, although some of the peer's packets arrive.
+    private boolean lossy;
+
     // The state of the path and the member at the last update.
     private @Nullable Endpoint endpoint;
     private boolean onTrial;
@@ -158,7 +162,7 @@ final class PeerHealth {
     }
 
     void start(PathTime now) {
-        check = new TunnelCheck(onTrial, health == TunnelHealth.LOSSY, answersPings);
+        check = new TunnelCheck(onTrial, lossy, answersPings);
         pace.restart(now);
         startedAt = now;
         sentAtStart = path.activity().sentBytes();
@@ -176,6 +180,7 @@ final class PeerHealth {
 
     void passed(PathTime now) {
         health = alive ? TunnelHealth.PRESUMED : TunnelHealth.WITHOUT_AGENT;
+        lossy = false;
         path.checkPassed(now);
         end(now);
     }
@@ -201,6 +206,9 @@ final class PeerHealth {
             path.checkPassed(now);
         }
         end(now);
+        boolean randomLoss =
+                health == TunnelHealth.LOSSY || (health == TunnelHealth.SILENT && heardDuringCheck);
+        lossy = health.isFailure() && (lossy || randomLoss);
     }
 
     private void end(PathTime now) {

@@ -26,8 +26,8 @@ final class TunnelCheck {
     /// path that delivers 70% in 55%.
     private static final int BURST = 8;
 
-    /// Each reason for doubt adds one: a trial or earlier heavy loss, and heavy loss during this
-    /// check. A false pass would move traffic from a path that works, or end a true report.
+    /// Each reason for doubt adds one: a trial or earlier heavy loss, and the loss of most recent
+    /// requests. A false pass would move traffic from a path that works, or end a true report.
     private static final int QUORUM = 6;
 
     /// From the weakest evidence to the strongest.
@@ -68,7 +68,7 @@ final class TunnelCheck {
     }
 
     private final boolean trial;
-    private final boolean doubtful;
+    private final boolean lossy;
     private final boolean expectsPingReply;
     private final Map<Round, Integer> largeReplies = new HashMap<>();
 
@@ -83,13 +83,13 @@ final class TunnelCheck {
     private boolean pingAnswered;
 
     /// @param trial whether the path is replacing one that works
-    /// @param lossy whether the last check found heavy loss
+    /// @param lossy whether an earlier check pointed to heavy loss, and none has passed since
     /// @param expectsPingReply whether the peer is known to answer pings. If not, the lack of a
     ///     reply in the first round is no sign of loss
     TunnelCheck(boolean trial, boolean lossy, boolean expectsPingReply) {
         this.expectsPingReply = expectsPingReply;
         this.trial = trial;
-        this.doubtful = trial || lossy;
+        this.lossy = lossy;
     }
 
     /// The round that is to be sent next.
@@ -143,7 +143,7 @@ final class TunnelCheck {
     }
 
     private int quorum(Round request) {
-        int doubts = (doubtful ? 1 : 0) + (lostMostBefore(request) ? 1 : 0);
+        int doubts = (trial || lossy ? 1 : 0) + (lostMostBefore(request) ? 1 : 0);
         if (doubts > 0) {
             return QUORUM + doubts;
         }
@@ -151,9 +151,10 @@ final class TunnelCheck {
     }
 
     /// Whether earlier rounds lost more than half of their large requests. Rounds without any reply
-    /// do not count, because an outage that has ended says nothing about loss.
+    /// do not count, because an outage that has ended says nothing about loss. An earlier check
+    /// with heavy loss counts as one lost burst.
     private boolean lostMostBefore(Round request) {
-        int requests = 0;
+        int requests = lossy ? BURST : 0;
         int replies = 0;
         for (Map.Entry<Round, Integer> earlier : largeReplies.entrySet()) {
             if (earlier.getKey().number < request.number) {
@@ -203,9 +204,11 @@ final class TunnelCheck {
     }
 
     /// A filter passes the same requests every time, or in every other round if the peer drops
-    /// pings or has no agent. Under heavy loss, it is chance which requests are answered.
+    /// pings or has no agent. Under heavy loss, it is chance which requests are answered. Once that
+    /// is suspected, probes must be answered in nearly every round.
     private boolean isSporadic() {
-        return best != Reply.NONE && 5 * bestReplies < 2 * (round - bestSinceRound);
+        int percent = lossy && best == Reply.PROBE ? 80 : 40;
+        return best != Reply.NONE && 100 * bestReplies < percent * (round - bestSinceRound);
     }
 
     private TunnelHealth symptom() {

@@ -271,6 +271,26 @@ class FilteredPathSimulationTest {
         assertTrue(direct <= (alsoOutbound ? 12 : 60), describe(hub));
     }
 
+    /// With loss in both directions, some checks get no reply at all.
+    @Test
+    void heavyLossWithoutAnAlternativeIsReportedUntilItEnds() {
+        cluster(false);
+        pass(60);
+        IpAddress own = filtered.router().address();
+        internet.filter(
+                (from, to, _, _) ->
+                        (from.equals(own) || to.equals(own)) && random.nextInt(100) < 70);
+        pass(60);
+        for (int second = 0; second < 600; second++) {
+            pass(1);
+            assertTrue(filtered.describe(hub).health().isFailure(), describe(hub));
+            assertTrue(hub.describe(filtered).health().isFailure(), describe(hub));
+        }
+        internet.filter((_, _, _, _) -> false);
+        pass(30);
+        assertEquals(TunnelHealth.PRESUMED, filtered.describe(hub).health(), describe(hub));
+    }
+
     @Test
     void aFilterThatReturnsIsWatchedAgain() {
         cluster(true);

@@ -82,6 +82,17 @@ class PeerHealthTest {
         assertEquals(expected, health.health());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, true", "100, false"})
+    void afterSilenceOneReplyIsEnoughUnlessThePeerWasHeard(long bytes, boolean passes) {
+        received(bytes);
+        health.failed(TunnelHealth.SILENT, ZERO);
+        health.start(ZERO);
+
+        TunnelCheck check = health.check();
+        assertEquals(passes, check.answered(check.plan(), TunnelCheck.Reply.LARGE));
+    }
+
     @Test
     void silenceFromBeforeAMemberReturnedIsNoFailure() {
         health.update(false, ZERO);

@@ -78,7 +78,7 @@ class TunnelCheckTest {
 
     /// A path with heavy loss is checked again and again, and a lucky pass would end its report.
     @ParameterizedTest
-    @CsvSource({"0.3, 0, 0.7", "0.7, 85, 100", "0.9, 99.9, 100"})
+    @CsvSource({"0.3, 0, 0.2", "0.7, 85, 100", "0.9, 99.9, 100"})
     void afterHeavyLossOnlyARealImprovementPasses(double delivered, double min, double max) {
         double rate = passRate(false, true, delivered);
         assertTrue(min <= rate && rate <= max, rate + "% passed");
