@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Attacher;
@@ -65,7 +66,7 @@ public final class MemoryHost implements Host {
 
     /// How far the wall clock is ahead.
     private long skewSeconds;
-    private int pingLossPercent;
+    private ToIntFunction<IpAddress> pingLossPercent = _ -> 0;
     private boolean dropsAgentDatagrams;
 
     private @Nullable JoinHandler joinHandler;
@@ -327,12 +328,17 @@ public final class MemoryHost implements Host {
                         && network.passes(size)
                         && target.answersPingTo(to)
                         && network.awaitReply(this, to, timeout);
-        return answers ? Math.min(enough, count - count * pingLossPercent / 100) : 0;
+        return answers ? Math.min(enough, count - count * pingLossPercent.applyAsInt(to) / 100) : 0;
     }
 
     /// Loses this share of each burst of diagnostic pings, rounded down.
     public void losePings(int percent) {
-        pingLossPercent = percent;
+        pingLossPercent = _ -> percent;
+    }
+
+    /// Like [#losePings], but only for one destination.
+    public void losePingsTo(IpAddress destination, int percent) {
+        pingLossPercent = to -> to.equals(destination) ? percent : 0;
     }
 
     public MemoryNamespaces namespaces() {

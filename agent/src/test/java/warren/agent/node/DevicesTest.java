@@ -528,6 +528,33 @@ class DevicesTest {
         }
     }
 
+    /// A gateway cannot ping a device on an isolated network, so only the source sees the loss.
+    @Test
+    void whyMeasuresLossThatTheGatewayDoesNotReport() throws IOException {
+        var request = new DeviceRequest("laptop", null, KEY, null, false, null);
+        String address = api().call(Routes.ADD_DEVICE, request).device().address();
+        connectFrom("198.51.100.7");
+        var question = new WhyRequest(null, "laptop");
+        db.host().losePingsTo(IpAddress.parse(address), 20);
+        assertTrue(db.daemon().call(Routes.WHY, question).explanation().good());
+
+        db.host().losePingsTo(IpAddress.parse(address), 70);
+
+        String verdict = db.daemon().call(Routes.WHY, question).explanation().verdict();
+        assertTrue(verdict.contains("laptop answers only 6 of 20 pings"), verdict);
+        assertTrue(verdict.contains("but transfers hang"), verdict);
+    }
+
+    /// A saturated link loses bursts too, and a host may limit pings.
+    @Test
+    void whyLeavesLossBetweenNodesToTheChecksOfTheTunnel() throws IOException {
+        gateway.host().losePings(70);
+        for (String target : List.of("other", db.container().toString())) {
+            var why = gateway.daemon().call(Routes.WHY, new WhyRequest(null, target));
+            assertTrue(why.explanation().good(), why::jsonText);
+        }
+    }
+
     @Test
     void whySaysThatASendingDeviceIsSilentWithoutBlamingIt() throws IOException {
         api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));

@@ -10,6 +10,7 @@ import warren.agent.device.DeviceSessions;
 import warren.agent.device.LastEndpoints;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.host.PingBurst;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
@@ -24,11 +25,6 @@ public record DeviceChecks(
         Host host, DeviceSessions sessions, LastEndpoints endpoints, Loop.Task observe, int port) {
     /// Short enough to leave time for the response to the node that requested the check.
     private static final Duration PING_TIMEOUT = Duration.ofMillis(500);
-
-    /// A device must answer most of the small pings. With more loss, TCP transfers stall.
-    private static final int SMALL_PINGS = 20;
-
-    private static final int MOST = SMALL_PINGS / 2 + 1;
 
     /// A device as its gateway sees it.
     ///
@@ -54,32 +50,32 @@ public record DeviceChecks(
             String since = age == null ? "" : " for " + age / 60 + " min";
             problem = notConnected(title + " has not connected" + since, port);
         } else if (testable) {
-            int replies = host.ping(device.address(), SMALL_PINGS, MOST, 0, PING_TIMEOUT);
-            if (replies == 0 && !target) {
+            PingBurst burst = PingBurst.send(host, device.address(), PING_TIMEOUT);
+            if (burst.replies() == 0 && !target) {
                 return new State(
                         connected + "; it ignores pings, or its tunnel has been off since then",
                         null);
             }
             int size = Math.min(pathMtu, NodeNetwork.DEVICE_MTU);
-            if (replies < MOST || !host.answersLargePings(device.address(), size, PING_TIMEOUT)) {
-                problem = losesPings(device.name(), replies, size).because(connected);
+            if (!burst.passed() || !host.answersLargePings(device.address(), size, PING_TIMEOUT)) {
+                problem = losesPings(device.name(), burst, size).because(connected);
             }
         }
         return new State(connected, problem);
     }
 
-    /// @param replies to the small pings. If there are enough, the large pings were lost
+    /// @param burst the small pings. If they have passed, the large pings were lost
     /// @param size of the large pings
-    static Diagnosis losesPings(String device, int replies, int size) {
-        if (replies == 0) {
+    static Diagnosis losesPings(String device, PingBurst burst, int size) {
+        if (burst.replies() == 0) {
             return ProblemCode.DEVICE_UNREACHABLE
                     .of(device + " does not answer pings")
                     .fix("check that the device is awake, and that its tunnel is on")
                     .fix("allow incoming packets in the device's firewall");
         }
-        if (replies < MOST) {
+        if (burst.showsLoss()) {
             return ProblemCode.DEVICE_UNREACHABLE.of(
-                    "%s answers only %d of %d pings".formatted(device, replies, SMALL_PINGS),
+                    burst.describe(device),
                     "unless the device limits pings, look for packet loss between the device and its gateway");
         }
         return ProblemCode.DEVICE_UNREACHABLE.of(

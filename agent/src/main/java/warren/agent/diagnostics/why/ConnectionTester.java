@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.host.Host;
+import warren.agent.host.PingBurst;
 import warren.cluster.node.Member;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
@@ -22,9 +23,6 @@ record ConnectionTester(
         Host host, DiagnosticClient client, Connection connection, @Nullable Container sender) {
     /// Pings are sent in groups, so that a single lost packet does not decide.
     private static final int PINGS = 3;
-
-    /// How many pings measure the packet loss.
-    static final int BURST = 20;
 
     /// How much longer than two round trips a further reply may take.
     private static final Duration MARGIN = Duration.ofMillis(300);
@@ -128,18 +126,17 @@ record ConnectionTester(
         }
     }
 
-    /// How many of [#BURST] small pings the destination answers.
-    int burstReplies(Reply first) {
+    /// Measures the packet loss to the destination.
+    PingBurst burst(Duration timeout) {
         try {
-            return host.inside(
-                    sender,
-                    () -> host.ping(connection.address(), BURST, BURST, 0, timeoutAfter(first)));
+            return host.inside(sender, () -> PingBurst.send(host, connection.address(), timeout));
         } catch (IOException _) {
-            return 0;
+            return new PingBurst(0); // the source has just stopped
         }
     }
 
-    private static Duration timeoutAfter(Reply first) {
+    /// The timeout for further tests of a destination that has replied.
+    static Duration timeoutAfter(Reply first) {
         return first.time().multipliedBy(2).plus(MARGIN);
     }
 }

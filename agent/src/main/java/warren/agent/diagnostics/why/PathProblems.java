@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Ports;
+import warren.agent.host.PingBurst;
 import warren.agent.names.Names;
 import warren.agent.problem.FirewallText;
 import warren.agent.problem.ProblemCode;
@@ -273,6 +274,14 @@ public final class PathProblems {
                 : lost.fix(
                         "start the agent on " + peer + ", so that Warren can adapt the MTU",
                         "systemctl start warren");
+    }
+
+    static Diagnosis losesPings(Connection connection, PingBurst burst) {
+        Target to = connection.to();
+        return ProblemCode.PACKET_LOSS.of(
+                burst.describe(to.name()),
+                "unless %s limits pings, look for packet loss between %s and %s"
+                        .formatted(to.name(), connection.from().title(), to.title()));
     }
 
     static Diagnosis tooNarrowForIpv6(String peer) {

@@ -20,6 +20,7 @@ import warren.agent.diagnostics.status.PeerEvidence;
 import warren.agent.diagnostics.status.PeerTester;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.host.Host;
+import warren.agent.host.PingBurst;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
@@ -195,10 +196,7 @@ public record PathTester(
                 && Stream.of(connection.from(), connection.to())
                         .filter(this::isDevice)
                         .map(it -> Objects.requireNonNull(it.address()))
-                        .allMatch(
-                                it ->
-                                        host.ping(it, ConnectionTester.BURST, 1, 0, SHORT_TIMEOUT)
-                                                > 0);
+                        .allMatch(it -> host.ping(it, PingBurst.PINGS, 1, 0, SHORT_TIMEOUT) > 0);
     }
 
     /// Whether this node's own attempt improves the prediction for its device. The destination must

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why;
 
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.host.PingBurst;
 import warren.agent.map.LiveMap;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.control.api.Diagnosis;
+import warren.net.IpAddress;
 import warren.paths.TunnelMtu;
 
 /// Tests whether the path of a connection carries more than the small packets of a handshake.
@@ -33,6 +36,9 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathIns
         Integer size =
                 reply.is(Reply.Kind.ANSWERED) && admitsPing ? tester.passingSize(mtu, reply) : null;
         Diagnosis stall = reportedStall(size);
+        if (stall == null && reply.is(Reply.Kind.ANSWERED) && admitsPing) {
+            stall = unreportedLoss(peer);
+        }
         if (stall == null && mayWork && peer != null && !Objects.equals(size, mtu)) {
             stall = blackHole(peer, mtu, mtu > pathMtu);
         }
@@ -51,17 +57,43 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathIns
         if (suspected == null || !reply.is(Reply.Kind.ANSWERED)) {
             return tunnel;
         }
-        int replies = tester.burstReplies(reply);
-        if (replies == 0) {
+        PingBurst burst = tester.burst(ConnectionTester.timeoutAfter(reply));
+        if (burst.replies() == 0) {
             return tunnel; // the destination ignores pings, which is no fault
         }
-        return size == null || replies <= ConnectionTester.BURST / 2 ? suspected : null;
+        return size == null || burst.showsLoss() ? suspected : null;
+    }
+
+    /// Heavy loss that no node has reported as such. A gateway cannot test a device on an isolated
+    /// network, and a check that loses every packet reports only silence.
+    ///
+    /// Lost pings alone do not blame the path between two nodes. A host may limit pings, and only
+    /// the checks of the tunnel tell heavy loss from a saturated link.
+    private @Nullable Diagnosis unreportedLoss(@Nullable Member peer) {
+        Connection connection = tester.connection();
+        boolean checkFailed = peer != null && map.get().tunnelHealth(peer.id()).isFailure();
+        IpAddress workload = connection.to().workload();
+        boolean mayBeDevice =
+                workload != null && (peer != null || map.get().device(workload) != null);
+        Duration timeout = ConnectionTester.timeoutAfter(reply);
+        if (!(checkFailed || mayBeDevice) || !tester.burst(timeout).showsLoss()) {
+            return null;
+        }
+        boolean located =
+                peer == null
+                        || checkFailed
+                        || PingBurst.send(tester.host(), peer.address(), timeout).passed();
+        if (!located) {
+            return null;
+        }
+        // The first burst may have met a short outage, or replies that were only late.
+        PingBurst again = tester.burst(timeout.plus(DiagnosticClient.PING_TIMEOUT));
+        return again.showsLoss() ? PathProblems.losesPings(connection, again) : null;
     }
 
     /// Tests large packets between the nodes, because the destination has answered no large ping.
     /// A short outage loses large packets too, so small packets must pass between two failures.
     private @Nullable Diagnosis blackHole(Member peer, int size, boolean exceedsPathMtu) {
-
         boolean lost =
                 path.connected()
                         && !passes(peer, size)

@@ -2,6 +2,7 @@
 package warren.agent.device.gateway;
 
 import java.util.List;
+import warren.agent.host.PingBurst;
 import warren.control.api.Diagnosis;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -14,8 +15,8 @@ public final class DeviceCheckSamples {
         Endpoint last = Endpoint.of(IpAddress.parse("198.51.100.7"), 40000);
         return List.of(
                 DeviceChecks.lostInRestart("device laptop (10.100.0.9)", last, 51823),
-                DeviceChecks.losesPings("laptop", 0, 1280),
-                DeviceChecks.losesPings("laptop", 6, 1280),
-                DeviceChecks.losesPings("laptop", 20, 1280));
+                DeviceChecks.losesPings("laptop", new PingBurst(0), 1280),
+                DeviceChecks.losesPings("laptop", new PingBurst(6), 1280),
+                DeviceChecks.losesPings("laptop", new PingBurst(20), 1280));
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Ports;
 import warren.agent.container.Readiness;
+import warren.agent.host.PingBurst;
 import warren.agent.kernel.SocketTable;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
@@ -52,6 +53,7 @@ public final class WhySamples {
                 PathProblems.blockedAtSource(
                         connection, "Operation not permitted", Path.of("/run/netns/web")),
                 PathProblems.blackHole("host-b", 1420, true),
+                PathProblems.losesPings(connection, new PingBurst(6)),
                 PathProblems.tooNarrowForIpv6("host-b"),
                 PathProblems.missing(db),
                 PathProblems.vxlanBlocked(connection),
