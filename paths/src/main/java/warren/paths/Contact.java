@@ -31,6 +31,10 @@ public record Contact(
     public static final Contact NONE =
             new Contact(null, Instant.EPOCH, null, null, null, null, false, null);
 
+    /// The persistent keepalive that the tunnel must use through a NAT. Keepalives get no answer,
+    /// so they must be told from unanswered traffic.
+    public static final int KEEPALIVE_SECONDS = (int) (Timings.NAT_KEEPALIVE / Timings.SECOND);
+
     public boolean hasReceived() {
         return state != null && state.rxBytes() > 0;
     }

@@ -22,9 +22,6 @@ import warren.paths.TunnelHealth;
 
 /// Derives the device's peers from the map. Confined to the reconcile loop.
 final class DesiredPeers {
-    /// Shorter than the 30 s after which common NATs forget a UDP mapping.
-    private static final int KEEPALIVE_SECONDS = 25;
-
     /// Makes WireGuard try a handshake at once, which shows who owns a disputed key.
     private static final int DISPUTED_KEEPALIVE_SECONDS = 5;
 
@@ -77,7 +74,7 @@ final class DesiredPeers {
             boolean gone = member.state().hasDied() && !contact.hasSession(now);
             int keepalive =
                     (path != null && path.nat() && !gone) || resuming.contains(key)
-                            ? KEEPALIVE_SECONDS
+                            ? Contact.KEEPALIVE_SECONDS
                             : 0;
             peers.add(
                     new DesiredPeer(

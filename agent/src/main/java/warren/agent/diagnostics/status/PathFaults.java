@@ -147,14 +147,12 @@ public final class PathFaults {
     }
 
     /// Those of the [#detours] and [#closedRelayPorts] that concern the path to one peer.
-    public static List<Diagnosis> reasonsForPath(NetworkMap map, NodeId peer) {
-        PathSnapshot.Path path = map.paths().paths().get(peer);
-        if (path == null) {
-            return List.of();
-        }
+    public static List<Diagnosis> reasonsForPath(NetworkMap map, PathSnapshot.Path path) {
         TunnelHealth fault = avoided(path);
-        List<Diagnosis> reasons =
-                new ArrayList<>(detours(map, each -> avoided(each) == fault ? fault : null));
+        List<Diagnosis> reasons = new ArrayList<>();
+        if (fault != null) {
+            reasons.addAll(detours(map, each -> avoided(each) == fault ? fault : null));
+        }
         NodeId relay = path.selected() instanceof SelectedPath.WebSocket it ? it.by() : null;
         if (relay != null && map.paths().closedRelayPorts().contains(relay)) {
             reasons.add(closedRelayPort(map.name(relay)));

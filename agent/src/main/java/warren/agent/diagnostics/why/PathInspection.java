@@ -87,12 +87,13 @@ record PathInspection(
                 null, true, null, faults, List.of(), health.findings(), own.checks());
     }
 
+    /// @param detour why the path is not direct; empty if it is, or if no reason is known
     static PathInspection remote(
             Connection connection,
             PathEnd own,
             HealthReport health,
             PeerEvidence peer,
-            boolean relayed) {
+            List<Diagnosis> detour) {
         PathEnd remote = peer.remote();
         boolean inspected = remote != null && !peer.has(PeerEvidence.Fact.REPORT_FORWARDED);
         List<Diagnosis> atEnds =
@@ -110,10 +111,7 @@ record PathInspection(
             checks.addAll(remote.checks());
             checks.add(CheckResult.of("clock", "the clocks agree", skew));
         }
-        if (relayed && peer.isConnected()) {
-            others.addAll(health.reasonsForRelay(peer, own.node()));
-        }
-
+        others.addAll(detour);
         checks.add(
                 peer.isConnected()
                         ? CheckResult.passed("tunnel", peer.name() + " answers through the tunnel")
@@ -191,11 +189,6 @@ record PathInspection(
     PathInspection withFault(@Nullable Diagnosis fault) {
         List<Diagnosis> all = Stream.concat(faults.stream(), Stream.ofNullable(fault)).toList();
         return new PathInspection(silence, connected, unasked, all, others, unrelated, checks);
-    }
-
-    PathInspection withOthers(List<Diagnosis> more) {
-        List<Diagnosis> all = Stream.concat(others.stream(), more.stream()).toList();
-        return new PathInspection(silence, connected, unasked, faults, all, unrelated, checks);
     }
 
     boolean blamesTimeouts() {

@@ -29,7 +29,7 @@ import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
-import warren.paths.SelectedPath;
+import warren.paths.PathSnapshot;
 
 /// Tries one connection that starts on this node, and gathers the facts for its [PathVerdict].
 /// Thread-safe; blocks for a few seconds if the connection fails.
@@ -253,11 +253,24 @@ public record PathTester(
             return PathInspection.local(
                     connection, own, found, exists(to), isDevice(from) || isDevice(to));
         }
-        NetworkMap now = map.get();
-        SelectedPath path = now.path(evidence.id());
         return PathInspection.remote(
-                        connection, own, found, evidence, path != null && path.isIndirect())
-                .withOthers(PathFaults.reasonsForPath(now, evidence.id()));
+                connection, own, found, evidence, reasonsForDetour(evidence, found));
+    }
+
+    /// Why the traffic to a peer takes a relay or WebSocket: first the drops in either host's own
+    /// firewall, and then what path selection has found on the network.
+    private List<Diagnosis> reasonsForDetour(PeerEvidence peer, HealthReport found) {
+        NetworkMap now = map.get();
+        PathSnapshot.Path path = now.paths().paths().get(peer.id());
+        if (path == null || !path.selected().isIndirect()) {
+            return List.of();
+        }
+        List<Diagnosis> reasons = new ArrayList<>();
+        if (peer.isConnected()) {
+            reasons.addAll(found.reasonsForRelay(peer, now.own().name()));
+        }
+        reasons.addAll(PathFaults.reasonsForPath(now, path));
+        return reasons;
     }
 
     /// A single slow reply may have waited for a handshake or a retransmission, so the round trip

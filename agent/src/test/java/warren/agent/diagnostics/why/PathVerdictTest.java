@@ -97,7 +97,14 @@ class PathVerdictTest {
         var health =
                 new HealthReport(new PeerCount(1, 1, 0), List.of(), List.of(), Map.of(), List.of());
         PathInspection path =
-                PathInspection.remote(connection(null), own, health, peer, kind.equals("relayed"));
+                PathInspection.remote(
+                        connection(null),
+                        own,
+                        health,
+                        peer,
+                        kind.equals("relayed")
+                                ? health.reasonsForRelay(peer, own.node())
+                                : List.of());
         var route = new PathInfo(PathInfo.Kind.valueOf(kind.toUpperCase(Locale.ROOT)), null, null);
         var reply =
                 new Reply(answers ? Reply.Kind.ANSWERED : Reply.Kind.TIMED_OUT, "", Duration.ZERO);
