@@ -38,8 +38,7 @@ final class Timings {
     /// Without a session a handshake is sent, and repeated after 5 s (section 6.4).
     static final long HANDSHAKE_SILENCE = 6 * SECOND;
 
-    /// How often the tunnel sends a keepalive through a NAT. Common NATs forget a mapping after 30
-    /// s.
+    /// How often the tunnel sends a keepalive through a NAT. Common NATs forget after 30 s.
     static final long NAT_KEEPALIVE = 25 * SECOND;
 
     // Searching for an endpoint
