@@ -186,7 +186,9 @@ final class PeerHealth {
     }
 
     void failed(TunnelHealth reason, PathTime now) {
-        if (!onTrial && reason == TunnelHealth.LOSSY && carriesBulkTraffic(now)) {
+        // Bulk traffic excuses new loss, but does not clear an endpoint that has failed without it.
+        // An upload is fast even if most of its acknowledgements are lost.
+        if (reason == TunnelHealth.LOSSY && !path.isUnproven() && carriesBulkTraffic(now)) {
             passed(now);
             return;
         }

@@ -64,6 +64,15 @@ class PeerHealthTest {
     }
 
     @Test
+    void heavyTrafficDoesNotEndAReportOfLoss() {
+        health.failed(TunnelHealth.LOSSY, ZERO);
+        health.start(ZERO);
+        received(50_000_000);
+        health.failed(TunnelHealth.LOSSY, ZERO);
+        assertEquals(TunnelHealth.LOSSY, health.health());
+    }
+
+    @Test
     void aCheckThatPassesWhileTheAgentIsDownProvesTheTunnel() {
         health.update(false, ZERO);
         health.passed(ZERO);
