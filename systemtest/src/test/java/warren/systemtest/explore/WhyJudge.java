@@ -3,6 +3,7 @@ package warren.systemtest.explore;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,10 @@ final class WhyJudge {
 
     /// Under `heavy-loss`, one handshake in six passes. This many show both results.
     private static final int PROBES_UNDER_LOSS = 50;
+
+    /// Those probes are spread over time, because such a path also has gaps in which no handshake
+    /// passes, such as after a change of the endpoint.
+    private static final int PROBES_AT_ONCE = 10;
 
     /// One call of `why`, on `node`.
     ///
@@ -220,7 +225,7 @@ final class WhyJudge {
         if (agrees.test(before)) {
             return List.of();
         }
-        Set<Observation> after = sendAgain(flow, call.port);
+        Set<Observation> after = sendAgain(flow, call.port, agrees);
         if (after.stream().anyMatch(agrees)) {
             return List.of();
         }
@@ -236,12 +241,18 @@ final class WhyJudge {
                                 .formatted(flow, before, after, call, row, answer.text())));
     }
 
-    private Set<Observation> sendAgain(Flow flow, Port port) {
-        boolean lossy = world.faults().stream().anyMatch(it -> it.injects(FaultKind.HEAVY_LOSS));
-        return Set.copyOf(
-                inParallel(
-                        Collections.nCopies(lossy ? PROBES_UNDER_LOSS : 1, flow),
-                        it -> probes.send(it, port)));
+    private Set<Observation> sendAgain(Flow flow, Port port, Predicate<Observation> wanted) {
+        if (world.faults().stream().noneMatch(it -> it.injects(FaultKind.HEAVY_LOSS))) {
+            return Set.of(probes.send(flow, port));
+        }
+        Set<Observation> seen = EnumSet.noneOf(Observation.class);
+        List<Flow> batch = Collections.nCopies(PROBES_AT_ONCE, flow);
+        for (int sent = 0;
+                sent < PROBES_UNDER_LOSS && seen.stream().noneMatch(wanted);
+                sent += batch.size()) {
+            seen.addAll(inParallel(batch, it -> probes.send(it, port)));
+        }
+        return seen;
     }
 
     private static <T, R> List<R> inParallel(List<T> inputs, Function<T, R> work) {
