@@ -65,7 +65,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
                             List.of(),
                             i == 1,
                             true);
-            peers.add(new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO));
+            peers.add(Topologies.peer(topology, member));
         }
         entryPoints.update(peers, List.of(), ZERO);
         pass(1);
@@ -79,13 +79,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
     private NodeId startWithDeadEntryPoints(int count, List<NodeId> ownRelays) {
         Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
         for (int i = 1; i <= count; i++) {
-            peers.add(
-                    new Peer(
-                            topology,
-                            entryPoint(i, false),
-                            new RelayEndpoints(),
-                            (_, _, _) -> {},
-                            ZERO));
+            peers.add(Topologies.peer(topology, entryPoint(i, false)));
         }
         entryPoints.update(peers, ownRelays, ZERO);
         return peers.getLast().id();
@@ -119,13 +113,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
         Topology topology = Topologies.of(new NodeId(0, 0), IpAddress.v4(9), List.of(), List.of());
         int last = EntryPoints.MAX + 1;
         for (int i = 1; i <= last; i++) {
-            peers.add(
-                    new Peer(
-                            topology,
-                            entryPoint(i, i == last),
-                            new RelayEndpoints(),
-                            (_, _, _) -> {},
-                            ZERO));
+            peers.add(Topologies.peer(topology, entryPoint(i, i == last)));
         }
         entryPoints.update(peers, List.of(), ZERO);
 

@@ -31,7 +31,7 @@ class FilterWatchTest {
                         behindNat ? List.of(new NodeId(0, 2)) : List.of());
         Topology topology =
                 Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        Peer peer = Topologies.peer(topology, member);
         FailedEndpoints failed = peer.path().failed();
         failed.failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
 
@@ -51,7 +51,7 @@ class FilterWatchTest {
         PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
         Topology topology =
                 Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        Peer peer = Topologies.peer(topology, member);
         FailedEndpoints failed = peer.path().failed();
         failed.failed(FAILED, TunnelHealth.FILTERED, false, ZERO);
         failed.probesLost(FAILED, TunnelHealth.FILTERED, ZERO);
@@ -76,7 +76,7 @@ class FilterWatchTest {
         PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
         Topology topology =
                 Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        Peer peer = Topologies.peer(topology, member);
         PathTime start = ZERO.plus(Timings.FAILURE_MEMORY);
         peer.path().failed().failed(FAILED, TunnelHealth.FILTERED, true, start);
         ProbeLog probes = new ProbeLog();

@@ -40,7 +40,7 @@ class HandshakeWatchTest {
                         answersDisguised);
         Topology topology =
                 Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        Peer peer = Topologies.peer(topology, member);
         ProbeLog probes = new ProbeLog();
         HandshakeWatch watch = new HandshakeWatch(peer, probes.requests::probe, ZERO);
 

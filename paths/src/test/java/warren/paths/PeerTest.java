@@ -19,7 +19,7 @@ class PeerTest {
         NodeId id = new NodeId(0, 2);
         PeerEndpoints before = Topologies.member(id, List.of(LAN), List.of());
         Topology topology = Topologies.of(new NodeId(0, 1), IpAddress.v4(1), List.of(), List.of());
-        Peer peer = new Peer(topology, before, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        Peer peer = Topologies.peer(topology, before);
         peer.path().leftFailing(LAN, TunnelHealth.FILTERED, ZERO);
         peer.update(topology, before, ZERO, ZERO);
         assertFalse(peer.path().failed().mayTry(LAN, false, ZERO));

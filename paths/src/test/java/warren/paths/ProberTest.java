@@ -33,7 +33,7 @@ class ProberTest {
         PeerEndpoints member = Topologies.member(new NodeId(0, 2), List.of(AT), List.of());
         Topology topology =
                 Topologies.of(new NodeId(0, 1), IpAddress.v4(1), List.of(), List.of(member));
-        Peer peer = new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+        Peer peer = Topologies.peer(topology, member);
         ProbeSession session = new ProbeSession(PUBLIC, ProbeKey.derive(KEY, PUBLIC, PUBLIC), ZERO);
         session.observe(AT, 1_000_000, false, topology.underlay(), ZERO);
         peer.setSession(session);

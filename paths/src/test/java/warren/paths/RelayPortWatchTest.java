@@ -19,8 +19,7 @@ class RelayPortWatchTest {
             Topologies.member(new NodeId(0, 1), List.of(TUNNEL), List.of());
     private final Topology topology =
             Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-    private final Peer peer =
-            new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+    private final Peer peer = Topologies.peer(topology, member);
     private final ProbeLog probes = new ProbeLog();
     private final RelayPortWatch watch = new RelayPortWatch(peer, probes.requests::probe, ZERO);
 

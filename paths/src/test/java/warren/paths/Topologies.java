@@ -61,6 +61,11 @@ public final class Topologies {
         return new PeerEndpoints(id, true, direct, List.of(), null, relays, false, true);
     }
 
+    /// A peer that was added at time zero, and whose transitions are not recorded.
+    static Peer peer(Topology topology, PeerEndpoints member) {
+        return new Peer(topology, member, new RelayEndpoints(), (_, _, _) -> {}, Times.ZERO);
+    }
+
     /// The allowed IPs by which the device's peer is recognised.
     public static List<IpPrefix> allowedIps(ClusterId cluster, NodeId id) {
         return List.of(IpPrefix.of(NodeAddress.of(cluster, id)));

@@ -72,7 +72,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                             List.of(),
                             false,
                             true);
-            Peer peer = new Peer(topology, endpoints, new RelayEndpoints(), (_, _, _) -> {}, ZERO);
+            Peer peer = Topologies.peer(topology, endpoints);
             peer.update(topology, endpoints, ZERO, ZERO);
             peers.add(peer);
         }
