@@ -146,7 +146,7 @@ final class ConfinementTest {
     @Order(5)
     @Tag("long")
     void anEarlierAgentWithoutCapKillReplacesThemAndViceVersa() {
-        String old = Fixtures.path("old-release", "542508b9");
+        String old = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
         replaceAll(wrapped("setpriv --bounding-set -kill", entry.machine(), old), old);
         replaceAll(Dist.launcher(), Dist.launcher());
         assertConfined();

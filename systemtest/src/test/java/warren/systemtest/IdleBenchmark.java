@@ -20,7 +20,6 @@ import warren.systemtest.explore.Pause;
 /// runs the previous release at the same time. It counts whole Ethernet frames in both directions.
 @Tag("root")
 final class IdleBenchmark {
-    private static final String PREVIOUS_RELEASE = "542508b9";
 
     /// The rumours and first checks that follow a join are over after this time.
     private static final Duration SETTLING = Duration.ofSeconds(40);
@@ -38,7 +37,7 @@ final class IdleBenchmark {
     @Timeout(900)
     void idleTrafficHasNotGrown() {
         List<WarrenNode> previous =
-                cluster(previousLan, Fixtures.path("old-release", PREVIOUS_RELEASE));
+                cluster(previousLan, Fixtures.path("old-release", Fixtures.LAST_RELEASE));
         List<WarrenNode> current = cluster(currentLan, Dist.launcher());
         Pause.of(SETTLING);
 
@@ -54,7 +53,7 @@ final class IdleBenchmark {
                 "an idle node sends and receives %.0f B/s, and %.0f B/s with %s: ratio %.2f%n",
                 currentRate,
                 previousRate,
-                PREVIOUS_RELEASE,
+                Fixtures.LAST_RELEASE,
                 currentRate / previousRate);
         assertTrue(currentRate <= LIMIT * previousRate, "idle traffic has grown");
     }

@@ -20,7 +20,7 @@ final class LastReleaseUpgradeTest {
     private static final String DB = "10.100.0.3";
     private static final String OTHER = "10.100.0.4";
 
-    private final String old = Fixtures.path("old-release", "542508b9");
+    private final String old = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
 
     @AutoClose private final Lan lan = new Lan();
     private final WarrenNode a = new WarrenNode(lan.machine("a", 1), old);
