@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.feature.NodeCore;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.peer.PathLoop;
 import warren.agent.websocket.EntryFailure;
@@ -177,9 +178,10 @@ public final class HealthAssessor {
     private List<String> relayed(Connections connections) {
         Set<NodeId> silent =
                 connections.silent().stream().map(SilentPeer::id).collect(Collectors.toSet());
-        return map.get().peers().stream()
-                .filter(each -> !map.get().presence(each.id()).isAbsent())
-                .filter(each -> !silent.contains(each.id()) && isRelayed(each.id()))
+        NetworkMap now = map.get();
+        return now.peers().stream()
+                .filter(each -> !now.presence(each.id()).isAbsent())
+                .filter(each -> !silent.contains(each.id()) && isRelayed(now, each.id()))
                 .map(each -> each.record().name())
                 .sorted()
                 .toList();
@@ -222,8 +224,8 @@ public final class HealthAssessor {
     }
 
     /// Requires a working session through the relay: a relay is also selected when no path works.
-    private boolean isRelayed(NodeId peer) {
-        SelectedPath path = map.get().path(peer);
+    private boolean isRelayed(NetworkMap now, NodeId peer) {
+        SelectedPath path = now.path(peer);
         return path != null
                 && path.isIndirect()
                 && paths.contact(peer).isConnectedAt(path.endpoints().getFirst(), host.instant());
