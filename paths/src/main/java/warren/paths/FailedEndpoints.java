@@ -4,6 +4,7 @@ package warren.paths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.BoundedMap;
@@ -137,12 +138,9 @@ final class FailedEndpoints {
         List<Endpoint> watched = new ArrayList<>();
         failures.forEach(
                 (endpoint, failure) -> {
-                    FilterEvidence evidence = failure.evidence;
                     boolean mayShorten = waiting && count > 1; // the first backoff is the shortest
                     boolean mayPrevent =
-                            evidence.mayShowFilter()
-                                    && wanted.test(endpoint)
-                                    && (waiting || evidence.filter() != null);
+                            wanted.test(endpoint) && (waiting || failure.evidence.filter() != null);
                     if (!failure.repaired && (mayShorten || mayPrevent)) {
                         watched.add(endpoint);
                     }
@@ -150,13 +148,13 @@ final class FailedEndpoints {
         return watched;
     }
 
-    /// @param filter null if tests no longer show a filter
-    private void setFilter(Failure failure, @Nullable TunnelHealth filter, PathTime now) {
+    /// Changes the evidence about an endpoint, and allows a retry if its filter is no longer seen.
+    private void update(Failure failure, Consumer<FilterEvidence> change, PathTime now) {
         if (failure.repaired) {
             return;
         }
         TunnelHealth before = failure.evidence.filter();
-        failure.evidence.setFilter(filter);
+        change.accept(failure.evidence);
         if (failure.evidence.filter() != null) {
             failure.evidentAt = now;
         } else if (before != null) {
@@ -166,7 +164,7 @@ final class FailedEndpoints {
 
     /// Notes that no endpoint is watched for its filter any more.
     void forgetFilters(PathTime now) {
-        failures.values().forEach(failure -> setFilter(failure, null, now));
+        failures.values().forEach(failure -> update(failure, FilterEvidence::forgetFilter, now));
     }
 
     /// Notes that not even a plain probe was answered. The endpoint may be a NAT mapping that has
@@ -176,19 +174,18 @@ final class FailedEndpoints {
     void unanswered(Endpoint endpoint, boolean mayHaveExpired, PathTime now) {
         Failure failure = failures.get(endpoint);
         if (failure != null && failure.evidence.unanswered()) {
-            setFilter(failure, null, now);
+            update(failure, FilterEvidence::forgetFilter, now);
             shortened |= failure.evidence.useSilence() && mayHaveExpired;
         }
     }
 
     /// Notes that [DisguisedProbe]s to an endpoint were lost, while another probe passed.
     ///
-    /// @param filter the filter that the loss points to; null if the loss looks random
+    /// @param filter the filter that the loss points to; null if only a few probes were lost
     void probesLost(Endpoint endpoint, @Nullable TunnelHealth filter, PathTime now) {
         Failure failure = failures.get(endpoint);
         if (failure != null) {
-            failure.evidence.probesLost();
-            setFilter(failure, filter, now);
+            update(failure, evidence -> evidence.probesLost(filter), now);
         }
     }
 
@@ -198,7 +195,7 @@ final class FailedEndpoints {
         if (failure == null) {
             return;
         }
-        setFilter(failure, null, now);
+        update(failure, FilterEvidence::forgetFilter, now);
         if (failure.evidence.useReplies()) {
             shortened = true;
             cleared = endpoint;

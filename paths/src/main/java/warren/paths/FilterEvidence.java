@@ -9,12 +9,16 @@ final class FilterEvidence {
     private static final int SILENT_TESTS = 3;
 
     /// The limit for an endpoint with heavy loss, where three silent tests happen by chance.
-    private static final int LOSSY_SILENT_TESTS = 6;
+    private static final int LOSSY_SILENT_TESTS = 10;
+
+    /// Under heavy loss, a single test can look like a filter or like a working path by chance. So
+    /// the loss is assumed until this many answered tests in a row have shown something else.
+    private static final int LOSS_FREE_TESTS = 4;
 
     private @Nullable TunnelHealth filter;
 
-    /// Whether the endpoint lost packets at random. Lost probes then show no filter.
-    private boolean lossy;
+    /// For how many more tests heavy loss is assumed.
+    private int lossyTests;
 
     /// How many tests in a row got no reply at all.
     private int silentTests;
@@ -23,41 +27,49 @@ final class FilterEvidence {
     private boolean repliesUsed;
     private boolean silenceUsed;
 
-    /// The filter that the tests show; null if they show none.
+    /// The filter that the tests show, which may be one that drops most packets; null if none.
     @Nullable TunnelHealth filter() {
         return filter;
     }
 
-    /// Whether tests could show a filter.
-    boolean mayShowFilter() {
-        return !lossy;
-    }
-
     void checkFailed(TunnelHealth reason) {
-        lossy = reason.blamesPath() ? reason == TunnelHealth.LOSSY : lossy;
-        setFilter(filter);
+        if (reason == TunnelHealth.LOSSY) {
+            lossyTests = LOSS_FREE_TESTS;
+            filter = null;
+        } else if (reason.blamesPath()) {
+            lossyTests = 0;
+        }
     }
 
     void checkPassed() {
         filter = null;
+        lossyTests = 0;
         silentTests = 0;
         repliesUsed = false;
         silenceUsed = false;
     }
 
-    void setFilter(@Nullable TunnelHealth seen) {
-        filter = lossy ? null : seen;
+    void forgetFilter() {
+        filter = null;
     }
 
     /// Notes a test in which some probes were answered and others were lost.
-    void probesLost() {
+    ///
+    /// @param seen see [FilterTest#filter]
+    void probesLost(@Nullable TunnelHealth seen) {
         repliesUsed = false;
         silentTests = 0;
+        lossyTests = seen == TunnelHealth.LOSSY ? LOSS_FREE_TESTS : Math.max(0, lossyTests - 1);
+        if (lossyTests == 0) {
+            filter = seen;
+        } else if (seen != null) {
+            filter = TunnelHealth.LOSSY;
+        }
     }
 
     /// Notes a test without any reply, and returns whether the endpoint seems to be gone.
     boolean unanswered() {
-        return ++silentTests >= (lossy ? LOSSY_SILENT_TESTS : SILENT_TESTS);
+        return ++silentTests >= (lossyTests > 0 ? LOSSY_SILENT_TESTS : SILENT_TESTS);
     }
 
     /// Whether a test without loss may shorten a backoff. The filter may just not match the probes,

@@ -71,10 +71,13 @@ final class FilterTest {
         return replies == handshakeProbes + dataProbes + 1;
     }
 
-    /// The filter that the replies point to; null if probes of every kind have passed.
+    /// The fault that the replies point to; null if the handshake and most data have passed.
     @Nullable TunnelHealth filter() {
         if (!peer.endpoints().answersDisguisedProbes()) {
             return null;
+        }
+        if (dataReplies > 0 && 2 * dataReplies <= dataProbes) {
+            return TunnelHealth.LOSSY;
         }
         if (handshakeReplies == 0) {
             return TunnelHealth.FILTERED;

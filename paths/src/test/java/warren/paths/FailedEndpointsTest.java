@@ -162,9 +162,22 @@ class FailedEndpointsTest {
     @Test
     void underHeavyLossThreeSilentTestsShortenNoBackoff() {
         failed.failed(IPV4, TunnelHealth.LOSSY, true, at(0));
-        for (int test = 1; test <= 6; test++) {
+        for (int test = 1; test <= 10; test++) {
             failed.unanswered(IPV4, true, at(5 * test));
-            assertEquals(test == 6, failed.mayTry(IPV4, false, at(30)));
+            assertEquals(test == 10, failed.mayTry(IPV4, false, at(50)));
+        }
+    }
+
+    @Test
+    void heavyLossPreventsRetriesUntilFourTestsInARowShowNone() {
+        failed.failed(IPV4, FILTERED, false, at(0));
+        failed.probesLost(IPV4, TunnelHealth.LOSSY, at(5));
+        failed.probesLost(IPV4, FILTERED, at(10));
+        assertEquals(TunnelHealth.LOSSY, failed.confirmed(at(10)));
+
+        for (int test = 2; test <= 4; test++) {
+            failed.probesLost(IPV4, null, at(5 + 5 * test));
+            assertEquals(test == 4, failed.mayTry(IPV4, false, at(30)));
         }
     }
 }

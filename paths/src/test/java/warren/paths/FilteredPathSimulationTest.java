@@ -262,13 +262,16 @@ class FilteredPathSimulationTest {
                                 && random.nextInt(100) < 70);
         pass(60);
         int direct = 0;
+        int reported = 0;
         for (int second = 0; second < 600; second++) {
             pass(1);
             direct += filtered.path(hub).isIndirect() ? 0 : 1;
+            reported += filtered.describe(hub).avoided() == TunnelHealth.LOSSY ? 1 : 0;
         }
-        // With loss in one direction, about one trial in two hundred passes by chance, and the next
-        // check has to undo it.
-        assertTrue(direct <= (alsoOutbound ? 12 : 60), describe(hub));
+        // A run of lucky tests can still cause a retry, after which the report starts again.
+        assertTrue(direct <= 8 && reported >= 500, describe(hub));
+        internet.filter((_, _, _, _) -> false);
+        assertReturnsToDirectPaths(60);
     }
 
     /// With loss in both directions, some checks get no reply at all.
