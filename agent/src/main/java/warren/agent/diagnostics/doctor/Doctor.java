@@ -189,11 +189,12 @@ public record Doctor(
     private CheckResult nat(NetworkMap now) {
         String entryPoints = String.join(" and ", RestrictedNetworks.entryPointsInUse(now));
         if (!entryPoints.isEmpty()) {
+            String reason =
+                    core.config().services().forcesWebSocket()
+                            ? "is switched off by `transport = websocket`"
+                            : "does not carry the tunnel to " + entryPoints;
             return CheckResult.inconclusive(
-                    "UDP",
-                    "does not carry the tunnel to "
-                            + entryPoints
-                            + ", so traffic uses WebSocket, which is slower");
+                    "UDP", reason + ", so traffic uses WebSocket, which is slower");
         }
         String nat = PathEndInspector.nat(now.paths());
         if (nat == null) {

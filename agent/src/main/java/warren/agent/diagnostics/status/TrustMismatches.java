@@ -111,6 +111,7 @@ public final class TrustMismatches {
         return ProblemCode.VXLAN_BLOCKED
                 .of("UDP 4789 to " + names + " is blocked or filtered")
                 .because("traffic uses WireGuard although the LAN is trusted")
-                .fix("open the port there, and allow VXLAN in any firewall between the nodes");
+                .fix("open the port there, and allow VXLAN in any firewall between the nodes")
+                .fix("if the port is open, look for heavy packet loss on the LAN");
     }
 }
