@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -138,11 +139,16 @@ public interface Host extends InstantSource {
                 .orElse(null);
     }
 
-    /// Sends `count` pings at once, and returns the number of replies. Blocks the calling thread
-    /// until `enough` replies have arrived, or until the timeout.
+    /// The number of replies to [#sendPings].
+    default int ping(IpAddress address, int count, int enough, int size, Duration timeout) {
+        return sendPings(address, count, enough, size, timeout).cardinality();
+    }
+
+    /// Sends `count` pings at once, and returns which of them were answered. Blocks the calling
+    /// thread until `enough` replies have arrived, or until the timeout.
     ///
     /// @param size the length of the IP packet, which is never fragmented; 0 for the shortest
-    int ping(IpAddress address, int count, int enough, int size, Duration timeout);
+    BitSet sendPings(IpAddress address, int count, int enough, int size, Duration timeout);
 
     /// Opens a TCP connection, and closes the connection without sending data.
     ///

@@ -16,6 +16,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -188,12 +189,12 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public int ping(IpAddress address, int count, int enough, int size, Duration timeout) {
+    public BitSet sendPings(IpAddress address, int count, int enough, int size, Duration timeout) {
         try {
             return RawPingSocket.ping(address, count, enough, size, random().nextLong(), timeout);
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "ping failed to={0} reason={1}", address, e.getMessage());
-            return 0;
+            return new BitSet();
         }
     }
 

@@ -2,12 +2,15 @@
 package warren.agent.host;
 
 import java.time.Duration;
+import java.util.BitSet;
 import warren.net.IpAddress;
 
 /// A measurement of packet loss with small pings.
 ///
 /// @param replies the number of replies, which are counted only until there are enough
-public record PingBurst(int replies) {
+/// @param limited whether only the first pings were answered. A rate limit does that, whereas loss
+///     hits the pings at random
+public record PingBurst(int replies, boolean limited) {
     public static final int PINGS = 20;
 
     /// With fewer replies, TCP transfers stall. A path that loses 70% of its packets delivers this
@@ -16,17 +19,20 @@ public record PingBurst(int replies) {
 
     /// Blocks until enough replies have arrived, or until the timeout.
     public static PingBurst send(Host host, IpAddress to, Duration timeout) {
-        return new PingBurst(host.ping(to, PINGS, ENOUGH, 0, timeout));
+        BitSet answered = host.sendPings(to, PINGS, ENOUGH, 0, timeout);
+        int replies = answered.cardinality();
+        return new PingBurst(
+                replies, replies > 0 && replies < ENOUGH && answered.length() == replies);
     }
 
     public boolean passed() {
         return replies >= ENOUGH;
     }
 
-    /// Whether some pings were answered, but too few. No reply at all may mean that the target
-    /// ignores pings.
+    /// Whether too many pings were lost at random. No reply at all may mean that the target ignores
+    /// pings.
     public boolean showsLoss() {
-        return replies > 0 && !passed();
+        return replies > 0 && !limited && !passed();
     }
 
     /// As in "laptop answers only 6 of 20 pings".

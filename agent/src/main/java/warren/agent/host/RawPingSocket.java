@@ -6,8 +6,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import warren.linux.EventFd;
 import warren.linux.Poll;
@@ -46,37 +46,46 @@ final class RawPingSocket implements PingSocket {
         }
     }
 
-    /// See [Host#ping]. Uses a socket of its own. Without `CAP_NET_RAW`, it falls back on the JDK,
-    /// which tries a TCP connection. That shows no loss or size limit, but blames no healthy
+    /// See [Host#sendPings]. Uses a socket of its own. Without `CAP_NET_RAW`, it falls back on the
+    /// JDK, which tries a TCP connection. That shows no loss or size limit, but blames no healthy
     /// target.
-    static int ping(IpAddress to, int count, int enough, int size, long number, Duration timeout)
+    ///
+    /// @param number identifies the first ping; the others have the following numbers
+    static BitSet ping(IpAddress to, int count, int enough, int size, long number, Duration timeout)
             throws IOException {
+        BitSet answered = new BitSet();
         EchoSocket socket;
         try {
             socket = EchoSocket.open(to.isV4());
         } catch (ErrnoException e) {
             LOG.log(Level.WARNING, "testing by TCP instead of ping reason={0}", e.getMessage());
-            return to.toInetAddress().isReachable((int) timeout.toMillis()) ? enough : 0;
+            answered.set(0, enough, to.toInetAddress().isReachable((int) timeout.toMillis()));
+            return answered;
         }
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        AtomicInteger replies = new AtomicInteger();
         try (socket;
                 Arena arena = Arena.ofConfined()) {
             socket.forbidFragments();
             for (int i = 0; i < count; i++) {
-                socket.send(to, size, number);
+                socket.send(to, size, number + i);
             }
             Poll poll = new Poll(arena, 1);
             int _ = poll.add(socket.fd(), Poll.READ);
-            while (replies.get() < enough) {
+            while (answered.cardinality() < enough) {
                 long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
                 if (leftMillis <= 0) {
                     break;
                 }
                 int _ = poll.await((int) leftMillis);
-                socket.receive(reply -> replies.addAndGet(reply == number ? 1 : 0));
+                socket.receive(
+                        reply -> {
+                            long index = reply - number;
+                            if (index >= 0 && index < count) {
+                                answered.set((int) index);
+                            }
+                        });
             }
-            return replies.get();
+            return answered;
         }
     }
 

@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,7 @@ public final class MemoryHost implements Host {
 
     /// How far the wall clock is ahead.
     private long skewSeconds;
+    private int pingLimit = Integer.MAX_VALUE;
     private ToIntFunction<IpAddress> pingLossPercent = _ -> 0;
     private boolean dropsAgentDatagrams;
 
@@ -321,14 +323,24 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public int ping(IpAddress to, int count, int enough, int size, Duration timeout) {
+    public BitSet sendPings(IpAddress to, int count, int enough, int size, Duration timeout) {
         MemoryHost target = network.deliver(this, namespaces.source(), to, 0);
         boolean answers =
                 target != null
                         && network.passes(size)
                         && target.answersPingTo(to)
                         && network.awaitReply(this, to, timeout);
-        return answers ? Math.min(enough, count - count * pingLossPercent.applyAsInt(to) / 100) : 0;
+        BitSet answered = new BitSet();
+        int lost = count * pingLossPercent.applyAsInt(to) / 100;
+        if (answers) {
+            answered.set(lost, Math.max(lost, Math.min(pingLimit, Math.min(count, lost + enough))));
+        }
+        return answered;
+    }
+
+    /// Makes the targets of diagnostic pings answer only the first pings of each burst.
+    public void limitPings(int count) {
+        pingLimit = count;
     }
 
     /// Loses this share of each burst of diagnostic pings, rounded down.

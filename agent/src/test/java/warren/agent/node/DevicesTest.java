@@ -528,6 +528,19 @@ class DevicesTest {
         }
     }
 
+    @Test
+    void whyDoesNotTakeALimitOnPingsForLoss() throws IOException {
+        api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));
+        connectFrom("198.51.100.7");
+        gateway.host().limitPings(5);
+
+        for (WhyRequest request :
+                List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
+            var why = gateway.daemon().call(Routes.WHY, request);
+            assertTrue(why.explanation().good(), why::jsonText);
+        }
+    }
+
     /// A gateway cannot ping a device on an isolated network, so only the source sees the loss.
     @Test
     void whyMeasuresLossThatTheGatewayDoesNotReport() throws IOException {
@@ -545,7 +558,7 @@ class DevicesTest {
         assertTrue(verdict.contains("but transfers hang"), verdict);
     }
 
-    /// A saturated link loses bursts too, and a host may limit pings.
+    /// A saturated link loses bursts too.
     @Test
     void whyLeavesLossBetweenNodesToTheChecksOfTheTunnel() throws IOException {
         gateway.host().losePings(70);

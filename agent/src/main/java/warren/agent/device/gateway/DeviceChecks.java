@@ -56,6 +56,9 @@ public record DeviceChecks(
                         connected + "; it ignores pings, or its tunnel has been off since then",
                         null);
             }
+            if (burst.limited()) { // further pings would be dropped too
+                return new State(connected + "; it limits the rate of pings", null);
+            }
             int size = Math.min(pathMtu, NodeNetwork.DEVICE_MTU);
             if (!burst.passed() || !host.answersLargePings(device.address(), size, PING_TIMEOUT)) {
                 problem = losesPings(device.name(), burst, size).because(connected);
@@ -76,7 +79,7 @@ public record DeviceChecks(
         if (burst.showsLoss()) {
             return ProblemCode.DEVICE_UNREACHABLE.of(
                     burst.describe(device),
-                    "unless the device limits pings, look for packet loss between the device and its gateway");
+                    "look for packet loss between the device and its gateway");
         }
         return ProblemCode.DEVICE_UNREACHABLE.of(
                 "%s answers small pings, but none of %d bytes".formatted(device, size),

@@ -131,7 +131,7 @@ record ConnectionTester(
         try {
             return host.inside(sender, () -> PingBurst.send(host, connection.address(), timeout));
         } catch (IOException _) {
-            return new PingBurst(0); // the source has just stopped
+            return new PingBurst(0, false); // the source has just stopped
         }
     }
 

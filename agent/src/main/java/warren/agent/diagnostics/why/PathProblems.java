@@ -280,8 +280,8 @@ public final class PathProblems {
         Target to = connection.to();
         return ProblemCode.PACKET_LOSS.of(
                 burst.describe(to.name()),
-                "unless %s limits pings, look for packet loss between %s and %s"
-                        .formatted(to.name(), connection.from().title(), to.title()));
+                "look for packet loss between %s and %s"
+                        .formatted(connection.from().title(), to.title()));
     }
 
     static Diagnosis tooNarrowForIpv6(String peer) {

@@ -58,8 +58,8 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathIns
             return tunnel;
         }
         PingBurst burst = tester.burst(ConnectionTester.timeoutAfter(reply));
-        if (burst.replies() == 0) {
-            return tunnel; // the destination ignores pings, which is no fault
+        if (burst.replies() == 0 || burst.limited()) {
+            return tunnel; // the destination ignores or limits pings, which is no fault
         }
         return size == null || burst.showsLoss() ? suspected : null;
     }
@@ -67,8 +67,8 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathIns
     /// Heavy loss that no node has reported as such. A gateway cannot test a device on an isolated
     /// network, and a check that loses every packet reports only silence.
     ///
-    /// Lost pings alone do not blame the path between two nodes. A host may limit pings, and only
-    /// the checks of the tunnel tell heavy loss from a saturated link.
+    /// Lost pings alone do not blame the path between two nodes, because only the checks of the
+    /// tunnel tell heavy loss from a saturated link.
     private @Nullable Diagnosis unreportedLoss(@Nullable Member peer) {
         Connection connection = tester.connection();
         boolean checkFailed = peer != null && map.get().tunnelHealth(peer.id()).isFailure();

@@ -15,8 +15,8 @@ public final class DeviceCheckSamples {
         Endpoint last = Endpoint.of(IpAddress.parse("198.51.100.7"), 40000);
         return List.of(
                 DeviceChecks.lostInRestart("device laptop (10.100.0.9)", last, 51823),
-                DeviceChecks.losesPings("laptop", new PingBurst(0), 1280),
-                DeviceChecks.losesPings("laptop", new PingBurst(6), 1280),
-                DeviceChecks.losesPings("laptop", new PingBurst(20), 1280));
+                DeviceChecks.losesPings("laptop", new PingBurst(0, false), 1280),
+                DeviceChecks.losesPings("laptop", new PingBurst(6, false), 1280),
+                DeviceChecks.losesPings("laptop", new PingBurst(20, false), 1280));
     }
 }

@@ -53,7 +53,7 @@ public final class WhySamples {
                 PathProblems.blockedAtSource(
                         connection, "Operation not permitted", Path.of("/run/netns/web")),
                 PathProblems.blackHole("host-b", 1420, true),
-                PathProblems.losesPings(connection, new PingBurst(6)),
+                PathProblems.losesPings(connection, new PingBurst(6, false)),
                 PathProblems.tooNarrowForIpv6("host-b"),
                 PathProblems.missing(db),
                 PathProblems.vxlanBlocked(connection),
