@@ -4,19 +4,16 @@ package warren.systemtest;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import warren.agent.problem.ProblemCode;
 import warren.lab.Command;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
@@ -34,22 +31,6 @@ final class MonitoringTest {
         Path tests = FILES.resolve("alerts-test.yml");
         assertEquals(matches(RULES, "alert: (\\w+)"), matches(tests, "alertname: (\\w+)"));
         Command.run(Prometheus.program("promtool"), "test", "rules", tests.toString()).orFail();
-    }
-
-    @Test
-    void rulesAndAgentAgreeOnAdvisoryProblems() throws IOException {
-        String advisory =
-                Stream.of(ProblemCode.values())
-                        .filter(
-                                code ->
-                                        ProblemCode.impact(code.of("", ""))
-                                                == ProblemCode.Impact.ADVISORY)
-                        .map(ProblemCode::label)
-                        .sorted()
-                        .collect(joining("|"));
-        List<String> withOwnRule = matches(RULES, "code=~\"(.*?)\"");
-        assertTrue(withOwnRule.contains(advisory), "WarrenAdvisory must match " + advisory);
-        assertEquals(withOwnRule, matches(RULES, "code!~\"(.*?)\""));
     }
 
     @Test

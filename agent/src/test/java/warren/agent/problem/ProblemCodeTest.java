@@ -2,12 +2,14 @@
 package warren.agent.problem;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +18,33 @@ class ProblemCodeTest {
     @Test
     void theManualListsExactlyTheseCodes() throws IOException {
         assertEquals(labels(Stream.of(ProblemCode.values())), codesIn(rows()));
+    }
+
+    /// The rule `WarrenAdvisory` selects these codes, and the rule for all other problems omits
+    /// them.
+    @Test
+    void theAlertRulesTreatExactlyTheAdvisoryCodesAsAdvisory() throws IOException {
+        String advisory =
+                Stream.of(ProblemCode.values())
+                        .filter(
+                                it ->
+                                        ProblemCode.impact(it.of("", ""))
+                                                == ProblemCode.Impact.ADVISORY)
+                        .map(ProblemCode::label)
+                        .sorted()
+                        .collect(Collectors.joining("|"));
+        List<String> withOwnRule = codesInAlertRules("=~");
+        assertTrue(withOwnRule.contains(advisory), "WarrenAdvisory must match " + advisory);
+        assertEquals(withOwnRule, codesInAlertRules("!~"));
+    }
+
+    private static List<String> codesInAlertRules(String operator) throws IOException {
+        return Pattern.compile("code" + operator + "\"(.*?)\"")
+                .matcher(Files.readString(Path.of("../packaging/monitoring/alerts.yml")))
+                .results()
+                .map(match -> match.group(1))
+                .distinct()
+                .toList();
     }
 
     @Test
