@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -24,15 +23,8 @@ class ProblemCodeTest {
     /// them.
     @Test
     void theAlertRulesTreatExactlyTheAdvisoryCodesAsAdvisory() throws IOException {
-        String advisory =
-                Stream.of(ProblemCode.values())
-                        .filter(
-                                it ->
-                                        ProblemCode.impact(it.of("", ""))
-                                                == ProblemCode.Impact.ADVISORY)
-                        .map(ProblemCode::label)
-                        .sorted()
-                        .collect(Collectors.joining("|"));
+        Stream<ProblemCode> codes = Stream.of(ProblemCode.values());
+        String advisory = String.join("|", labels(codes.filter(ProblemCodeTest::isAdvisory)));
         List<String> withOwnRule = codesInAlertRules("=~");
         assertTrue(withOwnRule.contains(advisory), "WarrenAdvisory must match " + advisory);
         assertEquals(withOwnRule, codesInAlertRules("!~"));
