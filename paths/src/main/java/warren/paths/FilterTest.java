@@ -22,6 +22,7 @@ final class FilterTest {
     private int handshakeReplies;
     private int dataReplies;
     private int replies;
+    private int plainReplies;
 
     /// @param handshakeProbes how many probes resemble a handshake
     /// @param dataProbes how many probes resemble data
@@ -56,6 +57,7 @@ final class FilterTest {
                         replies++;
                         handshakeReplies += length == ProbeLengths.HANDSHAKE ? 1 : 0;
                         dataReplies += length == ProbeLengths.DATA ? 1 : 0;
+                        plainReplies += length == Probe.LENGTH ? 1 : 0;
                         return listener.replied(now);
                     });
         }
@@ -64,6 +66,11 @@ final class FilterTest {
     /// Whether no probe has been answered.
     boolean isSilent() {
         return replies == 0;
+    }
+
+    /// Whether the last probe has been answered, so that no further reply is expected.
+    boolean hasEnded() {
+        return plainReplies > 0;
     }
 
     /// Whether every probe has been answered.

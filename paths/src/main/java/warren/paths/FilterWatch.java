@@ -31,13 +31,7 @@ final class FilterWatch {
             return;
         }
         if (running != null) {
-            FailedEndpoints failed = running.peer().path().failed();
-            if (running.isSilent()) {
-                failed.unanswered(running.endpoint(), mayHaveExpired(running), now);
-            } else {
-                TunnelHealth filter = isUsed(running.peer(), now) ? running.filter() : null;
-                failed.probesLost(running.endpoint(), filter, now);
-            }
+            evaluate(running, now);
             running = null;
         }
         if (waiting.isEmpty() && now.hasReached(periodAt)) {
@@ -80,12 +74,26 @@ final class FilterWatch {
         }
     }
 
+    /// On a slow link, the replies arrive after the test has timed out. They still count.
     private boolean replied(FilterTest test, PathTime now) {
-        if (test.equals(running) && test.isComplete()) {
-            running = null;
-            test.peer().path().failed().probesAnswered(test.endpoint(), now);
+        boolean late = !test.equals(running);
+        if (late ? test.hasEnded() : test.isComplete()) {
+            running = late ? running : null;
+            evaluate(test, now);
         }
         return false;
+    }
+
+    private static void evaluate(FilterTest test, PathTime now) {
+        FailedEndpoints failed = test.peer().path().failed();
+        if (test.isSilent()) {
+            failed.unanswered(test.endpoint(), mayHaveExpired(test), now);
+        } else if (test.isComplete()) {
+            failed.probesAnswered(test.endpoint(), now);
+        } else {
+            TunnelHealth filter = isUsed(test.peer(), now) ? test.filter() : null;
+            failed.probesLost(test.endpoint(), filter, now);
+        }
     }
 
     /// When [#run] has something to do, or `otherwise` if that is earlier.

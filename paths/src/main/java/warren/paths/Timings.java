@@ -122,7 +122,7 @@ final class Timings {
     /// between.
     static final long FAILURE_MEMORY = 15 * MINUTE;
 
-    /// How long an endpoint has to answer [DisguisedProbe]s. One endpoint is tested at a time.
+    /// How long the test of one endpoint with [DisguisedProbe]s delays the test of the next.
     static final long FILTER_TEST = SECOND;
 
     /// The shortest time between two such tests of the same endpoint.

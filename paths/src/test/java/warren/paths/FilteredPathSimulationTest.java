@@ -185,6 +185,27 @@ class FilteredPathSimulationTest {
         assertEquals(0, assertTrafficFlows(60, hub), describe(hub));
     }
 
+    /// The replies to a test of the filter then take longer than the usual timeout.
+    @ParameterizedTest
+    @ValueSource(ints = {300, 600, 1000})
+    void aFilterOnASlowLinkIsNotRetried(int delayMillis) {
+        cluster(true);
+        pass(60 + random.nextInt(20));
+        internet.delay(hub, TimeUnit.MILLISECONDS.toNanos(delayMillis));
+        pass(20);
+        install(Filter.LARGE, hub, member);
+        for (int second = 0; !filtered.path(hub).isIndirect(); second++) {
+            assertTrue(second < 120, describe(hub));
+            pass(1);
+        }
+        pass(5);
+
+        for (int second = 0; second < 200; second++) {
+            assertTrue(filtered.path(hub).isIndirect(), describe(hub));
+            pass(1);
+        }
+    }
+
     @Test
     void aPeerThatNeverAnswersDisguisedProbesIsStillRetried() {
         cluster(true);

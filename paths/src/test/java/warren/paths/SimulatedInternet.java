@@ -51,6 +51,7 @@ final class SimulatedInternet {
 
     private BiPredicate<IpAddress, IpAddress> closedRelayPort = (_, _) -> false;
     private boolean seesThroughDisguises;
+    private final Map<IpAddress, Long> linkDelays = new HashMap<>();
 
     SimulatedInternet() {
         this(new Random(Long.getLong("warren.seed", 1)));
@@ -72,6 +73,15 @@ final class SimulatedInternet {
     /// Makes the filter tell disguised probes from WireGuard's own packets.
     void seeThroughDisguises() {
         seesThroughDisguises = true;
+    }
+
+    /// Delays all packets from and to a node.
+    void delay(SimulatedPaths node, long nanos) {
+        linkDelays.put(node.router().address(), nanos);
+    }
+
+    long extraDelayNanos(IpAddress from, IpAddress to) {
+        return linkDelays.getOrDefault(from, 0L) + linkDelays.getOrDefault(to, 0L);
     }
 
     void filter(Filter next) {
@@ -181,7 +191,7 @@ final class SimulatedInternet {
         SimulatedPaths node = byAddress.get(to.address());
         if (node != null && !dropsAtRelayPort(from, to)) {
             at(
-                    nowNanos + DELAY_NANOS,
+                    nowNanos + DELAY_NANOS + extraDelayNanos(from.address(), to.address()),
                     () -> {
                         if (!blocked.test(node, from.address()) && node.router().admits(from, to)) {
                             receive.accept(node);

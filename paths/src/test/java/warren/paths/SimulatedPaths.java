@@ -171,7 +171,9 @@ final class SimulatedPaths {
                         : fromRelay ? Loopback.Role.RELAY : Loopback.Role.TUNNEL;
         if (entry.listening && (toClient ? other : this).connections().contains(entry.id)) {
             internet.at(
-                    internet.nowNanos() + SECOND / 40,
+                    internet.nowNanos()
+                            + SECOND / 40
+                            + internet.extraDelayNanos(router.address(), other.router.address()),
                     () -> receive.accept(other, role.endpoint(id.low())));
         }
     }
