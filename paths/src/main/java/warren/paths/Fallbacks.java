@@ -76,7 +76,7 @@ final class Fallbacks {
         handshakes = 0;
     }
 
-    /// Whether the relays have changed, so that the first is due for another turn.
+    /// Whether the relays have changed, so that their turns start over.
     boolean hasNewRelay() {
         return outdated && alive && !relays.isEmpty();
     }
@@ -115,9 +115,12 @@ final class Fallbacks {
 
     /// The next endpoint after `current` has failed its check; null if there is none.
     @Nullable Endpoint afterFailure(@Nullable Endpoint current, Predicate<Endpoint> mayTry) {
-        return next(
-                all().stream().filter(it -> it.equals(current) || mayTry.test(it)).toList(),
-                current);
+        List<Endpoint> all = all();
+        if (!lastDirectWorked) { // `current` still passes some packets, which is more
+            all.remove(lastDirect);
+        }
+        all.removeIf(it -> !it.equals(current) && !mayTry.test(it));
+        return next(all, current);
     }
 
     private @Nullable Endpoint next(List<Endpoint> all, @Nullable Endpoint current) {
@@ -126,7 +129,10 @@ final class Fallbacks {
         }
         if (hasNewRelay()) {
             outdated = false;
-            return relays.getFirst();
+            return relays.stream()
+                    .filter(it -> !failed.contains(it))
+                    .findFirst()
+                    .orElse(relays.getFirst());
         }
         Endpoint next = all.isEmpty() ? null : all.get((all.indexOf(current) + 1) % all.size());
         return next == null || next.equals(current) ? null : next;

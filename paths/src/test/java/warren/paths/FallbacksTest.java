@@ -58,10 +58,35 @@ class FallbacksTest {
     }
 
     @Test
-    void aPeerWithoutAnAgentIsAlwaysTriedDirectly() {
+    void aSilentPeerWithoutAnAgentIsAlwaysTriedDirectly() {
         update(false, OTHER, RELAY);
         assertEquals(DIRECT, fallbacks.afterSilence(RELAY, LONG_SILENCE));
+    }
+
+    /// Heavy loss on a relay also makes gossip suspect the peer.
+    @Test
+    void aRelayThatPassesSomePacketsIsNotLeftForAnEndpointThatNeverWorked() {
+        update(false, RELAY);
+        assertNull(fallbacks.afterFailure(RELAY, _ -> true));
+        fallbacks.passed(DIRECT);
         assertEquals(DIRECT, fallbacks.afterFailure(RELAY, _ -> true));
+    }
+
+    /// Under heavy loss, the registration with a relay comes and goes.
+    @Test
+    void aFailedRelayThatReturnsDoesNotTakeTheTurnOfAnother() {
+        update(true, OTHER);
+        update(true, RELAY, OTHER);
+        failed.failed(RELAY, TunnelHealth.LOSSY, false, ZERO);
+        assertEquals(OTHER, fallbacks.afterFailure(RELAY, _ -> true));
+    }
+
+    @Test
+    void aChangeOfRelaysGivesTheOnlyRelayAnotherTurn() {
+        update(true);
+        update(true, RELAY);
+        failed.failed(RELAY, TunnelHealth.LOSSY, false, ZERO);
+        assertEquals(RELAY, fallbacks.afterFailure(RELAY, _ -> true));
     }
 
     @Test
