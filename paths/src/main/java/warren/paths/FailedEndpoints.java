@@ -162,9 +162,14 @@ final class FailedEndpoints {
         }
     }
 
-    /// Notes that no endpoint is watched for its filter any more.
-    void forgetFilters(PathTime now) {
-        failures.values().forEach(failure -> update(failure, FilterEvidence::forgetFilter, now));
+    /// Notes that these endpoints are no longer watched for their filters.
+    void forgetFilters(Predicate<Endpoint> unwatched, PathTime now) {
+        failures.forEach(
+                (endpoint, failure) -> {
+                    if (unwatched.test(endpoint)) {
+                        update(failure, FilterEvidence::forgetFilter, now);
+                    }
+                });
     }
 
     /// Notes that not even a plain probe was answered. The endpoint may be a NAT mapping that has

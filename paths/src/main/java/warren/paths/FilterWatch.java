@@ -52,23 +52,25 @@ final class FilterWatch {
         return !known.relays().isEmpty() || !known.direct().contains(test.endpoint());
     }
 
-    /// A peer without traffic gets no trials, so there is nothing to protect from them.
-    private static boolean isUsed(Peer peer, PathTime now) {
-        return peer.endpoints().entryPoint()
-                || peer.path().activity().wasBusyWithin(Timings.FAILURE_MEMORY, now);
+    /// Whether the endpoint would get trials if no filter were seen there. A peer without traffic
+    /// gets none, and neither does an endpoint that is no better than a working one.
+    private static boolean isWanted(Peer peer, Endpoint endpoint, PathTime now) {
+        PeerPath path = peer.path();
+        boolean used =
+                peer.endpoints().entryPoint()
+                        || path.activity().wasBusyWithin(Timings.FAILURE_MEMORY, now);
+        return used && (path.isUnproven() || path.wouldPrefer(endpoint));
     }
 
     private void enqueue(Peer peer, PathTime now) {
-        PeerPath path = peer.path();
-        if (path.failed().isEmpty()) {
+        FailedEndpoints failed = peer.path().failed();
+        if (failed.isEmpty()) {
             return;
         }
-        boolean used = isUsed(peer, now);
-        if (!peer.endpoints().alive() || !used) {
-            path.failed().forgetFilters(now);
-        }
-        for (Endpoint endpoint : path.failed().toWatch(it -> used && path.wouldPrefer(it), now)) {
-            if (peer.endpoints().alive() && peer.kind(endpoint).isDirectUdp()) {
+        boolean alive = peer.endpoints().alive();
+        failed.forgetFilters(it -> !alive || !isWanted(peer, it, now), now);
+        for (Endpoint endpoint : failed.toWatch(it -> isWanted(peer, it, now), now)) {
+            if (alive && peer.kind(endpoint).isDirectUdp()) {
                 waiting.add(new FilterTest(peer, endpoint, 1, DATA_PROBES));
             }
         }
@@ -91,7 +93,8 @@ final class FilterWatch {
         } else if (test.isComplete()) {
             failed.probesAnswered(test.endpoint(), now);
         } else {
-            TunnelHealth filter = isUsed(test.peer(), now) ? test.filter() : null;
+            TunnelHealth filter =
+                    isWanted(test.peer(), test.endpoint(), now) ? test.filter() : null;
             failed.probesLost(test.endpoint(), filter, now);
         }
     }

@@ -90,4 +90,26 @@ class FilterWatchTest {
         }
         assertTrue(probes.answered() > 1);
     }
+
+    /// For example, hole punching has found the peer at another port of its NAT.
+    @Test
+    void aFilterIsForgottenOnceAnEquallyGoodEndpointWorks() {
+        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
+        Topology topology =
+                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
+        Peer peer = Topologies.peer(topology, member);
+        FailedEndpoints failed = peer.path().failed();
+        failed.failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
+        failed.probesLost(FAILED, TunnelHealth.FILTERED, ZERO);
+        peer.path().fallBackTo(Endpoint.of(FAILED.address(), 40000), "test", ZERO);
+        ProbeLog probes = new ProbeLog();
+        FilterWatch watch = new FilterWatch(probes.requests, ZERO);
+
+        for (int second = 0; second < 20; second++) {
+            PathTime now = ZERO.plus(second * Timings.SECOND);
+            watch.run(List.of(peer), now);
+            probes.answer(length -> length == Probe.LENGTH, now);
+            assertNull(failed.confirmed(now), second + " s");
+        }
+    }
 }
