@@ -26,8 +26,8 @@ final class TunnelCheck {
     /// path that delivers 70% in 55%.
     private static final int BURST = 8;
 
-    /// Each reason for doubt adds one: a trial or earlier heavy loss, and the loss of most recent
-    /// requests. A false pass would move traffic from a path that works, or end a true report.
+    /// How many requests of a burst must be answered. A trial, or earlier heavy loss, adds one,
+    /// because a false pass would move traffic from a path that works, or end a true report.
     private static final int QUORUM = 6;
 
     /// From the weakest evidence to the strongest.
@@ -143,9 +143,11 @@ final class TunnelCheck {
     }
 
     private int quorum(Round request) {
-        int doubts = (trial || lossy ? 1 : 0) + (lostMostBefore(request) ? 1 : 0);
-        if (doubts > 0) {
-            return QUORUM + doubts;
+        if (lostMostBefore(request)) {
+            return BURST;
+        }
+        if (trial || lossy) {
+            return QUORUM + 1;
         }
         return request.isLate() || request.large > 1 ? QUORUM : 1;
     }

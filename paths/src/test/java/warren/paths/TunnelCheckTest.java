@@ -84,6 +84,18 @@ class TunnelCheckTest {
         assertTrue(min <= rate && rate <= max, rate + "% passed");
     }
 
+    @Test
+    void afterMostRequestsWereLostAWholeBurstMustBeAnswered() {
+        TunnelCheck check = new TunnelCheck(false, false, true);
+        send(check);
+        assertFalse(check.answered(send(check), Reply.LARGE));
+        TunnelCheck.Round round = send(check);
+        for (int i = 1; i < round.large(); i++) {
+            assertFalse(check.answered(round, Reply.LARGE));
+        }
+        assertTrue(check.answered(round, Reply.LARGE));
+    }
+
     @ParameterizedTest
     @CsvSource({"PROBE, 1, FILTERED", "SMALL, 2, SMALL_ONLY", "PROBE, 4, LOSSY", "SMALL, 6, LOSSY"})
     void onlyRegularRepliesPointToAFilter(Reply reply, int everyNthRound, TunnelHealth expected) {
