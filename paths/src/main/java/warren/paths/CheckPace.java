@@ -17,8 +17,10 @@ final class CheckPace {
     /// The slowdown for a round trip of more than a second, which distance alone rarely causes.
     private static final int CONGESTED_SLOWDOWN = 4;
 
-    /// Enough to find heavy loss on two endpoints, and then one packet a second.
-    private final TokenBucket budget = new TokenBucket(400, Timings.PEER_BUDGET_REFILL);
+    /// Enough to find heavy loss on two endpoints. After that, checks get one packet a second.
+    private static final int BUDGET = 400;
+
+    private TokenBucket budget = new TokenBucket(BUDGET, Timings.PEER_BUDGET_REFILL);
 
     /// The length of a round, in multiples of [Timings#CHECK_ROUND].
     private int slowdown = 1;
@@ -65,6 +67,11 @@ final class CheckPace {
             lateUntil = now.plus(Timings.CONGESTION_MEMORY);
         }
         return true;
+    }
+
+    /// Restores the budget that a fault has used up, so that the next fault is found in time.
+    void faultEnded() {
+        budget = new TokenBucket(BUDGET, Timings.PEER_BUDGET_REFILL);
     }
 
     boolean isCongested(PathTime now) {

@@ -351,7 +351,7 @@ final class Peer {
 
     /// If only the direction to the peer is blocked, its packets arrive, and only the check fails.
     private boolean isCutOff(PathTime now) {
-        boolean unreachable = health.hasFailed() || path.isLost(now, Timings.CUT_OFF);
+        boolean unreachable = health.hasFailedWhileAlive() || path.isLost(now, Timings.CUT_OFF);
         return health.health().blamesPath() || (endpoints.alive() && unreachable);
     }
 

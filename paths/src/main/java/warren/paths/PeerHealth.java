@@ -49,6 +49,7 @@ final class PeerHealth {
     private @Nullable Endpoint endpoint;
     private boolean onTrial;
     private boolean alive;
+    private PathTime aliveSince;
 
     /// Whether that state has changed since the last result.
     private boolean outdated = true;
@@ -60,6 +61,7 @@ final class PeerHealth {
         this.pace = new CheckPace(now);
         this.startedAt = now;
         this.endedAt = now;
+        this.aliveSince = now;
     }
 
     TunnelHealth health() {
@@ -70,6 +72,12 @@ final class PeerHealth {
     /// changes, because the member may have been down.
     boolean hasFailed() {
         return health.blamesPath() || (health.isFailure() && !outdated);
+    }
+
+    /// Whether the last check has failed although gossip has listed the member as alive ever since.
+    /// Unlike [#hasFailed], this lasts while other endpoints take their turns.
+    boolean hasFailedWhileAlive() {
+        return health.isFailure() && alive && aliveSince.isBefore(endedAt);
     }
 
     /// The running check; null if there is none.
@@ -109,6 +117,7 @@ final class PeerHealth {
     void update(boolean nowAlive, PathTime now) {
         if (nowAlive != alive) {
             alive = nowAlive;
+            aliveSince = now;
             outdated = true;
             requested |= !alive && path.activity().contact().hadSession();
             health = health == TunnelHealth.WITHOUT_AGENT ? TunnelHealth.PRESUMED : health;
@@ -179,6 +188,9 @@ final class PeerHealth {
     }
 
     void passed(PathTime now) {
+        if (lossy && !pace.isLate(now)) {
+            pace.faultEnded();
+        }
         health = alive ? TunnelHealth.PRESUMED : TunnelHealth.WITHOUT_AGENT;
         lossy = false;
         path.checkPassed(now);

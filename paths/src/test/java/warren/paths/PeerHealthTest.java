@@ -63,6 +63,28 @@ class PeerHealthTest {
         assertEquals(expected, health.health());
     }
 
+    /// Congestion, unlike a fault, lets checks pass now and then without having failed.
+    @ParameterizedTest
+    @CsvSource({"true, 8", "false, 0"})
+    void theEndOfHeavyLossRestoresTheBudgetForFindingItAgain(boolean reported, int requests) {
+        TunnelCheck check = health.check();
+        while (health.pace().affordableRound(check, ZERO) != null) {
+            TunnelCheck.Round round = check.plan();
+            check.roundSent();
+            health.pace().sent(round, ZERO);
+            boolean _ = round.number() > 0 && check.answered(round, TunnelCheck.Reply.LARGE);
+            boolean _ = health.pace().tick(check, ZERO);
+        }
+        if (reported) {
+            health.failed(TunnelHealth.LOSSY, ZERO);
+        }
+
+        health.passed(ZERO);
+
+        TunnelCheck.Round next = health.pace().affordableRound(check, ZERO);
+        assertEquals(requests, next == null ? 0 : next.large());
+    }
+
     @Test
     void heavyTrafficDoesNotEndAReportOfLoss() {
         health.failed(TunnelHealth.LOSSY, ZERO);

@@ -33,4 +33,29 @@ class PeerTest {
 
         assertTrue(peer.path().failed().mayTry(LAN, false, ZERO));
     }
+
+    /// The search for a closed relay port, or for a handshake filter, outlasts one turn.
+    @Test
+    void aSilentPeerStaysCutOffWhileItsEndpointsTakeTurns() {
+        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(), List.of());
+        Peer silent =
+                Topologies.peer(
+                        Topologies.of(
+                                new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member)),
+                        member);
+        silent.health().update(true, Times.ZERO);
+        PathTime now = Times.ZERO.plus(Timings.MINUTE);
+        silent.health().failed(TunnelHealth.SILENT, now);
+
+        silent.path().fallBackTo(Endpoint.of(IpAddress.v4(2), 51822), "test", now);
+        silent.health().update(true, now);
+        assertTrue(silent.renew(now));
+        assertTrue(silent.summary().cutOff());
+
+        // The member may have been down during the check.
+        silent.health().update(false, now);
+        silent.health().update(true, now);
+        assertTrue(silent.renew(now));
+        assertFalse(silent.summary().cutOff());
+    }
 }
