@@ -110,10 +110,17 @@ final class RelaySelector {
         }
         Set<NodeId> entryPoints = connectedEntryPoints();
         List<NodeId> candidates =
-                new ArrayList<>(
-                        Relays.ranked(self, eligible(entryPoints.isEmpty()), others, peers.size()));
+                new ArrayList<>(Relays.ranked(self, outsideNat(), others, peers.size()));
+        List<NodeId> searched = new ArrayList<>(candidates.stream().limit(SEARCHED).toList());
+        if (entryPoints.isEmpty() && searched.stream().allMatch(relays::isSilent)) {
+            Set<NodeId> reserve = reserve();
+            candidates.forEach(reserve::remove);
+            List<NodeId> ranked = Relays.ranked(self, reserve, others, peers.size());
+            candidates.addAll(ranked);
+            ranked.stream().limit(SEARCHED).forEach(searched::add);
+        }
         if (announced.size() < NodeContent.MAX_RELAYS) {
-            candidates.stream().limit(SEARCHED).forEach(wanted::add);
+            wanted.addAll(searched);
         }
         candidates.addAll(Relays.ranked(self, entryPoints, others, peers.size()));
         wanted.addAll(entryPoints);
@@ -180,32 +187,36 @@ final class RelaySelector {
                 .collect(Collectors.toSet());
     }
 
-    /// The members that can relay for this node: those outside its NAT, which other nodes there
-    /// also reach, unless they need relays themselves. A node without NAT needs relays only if it
-    /// cannot reach a member that others do; then any other directly reachable member qualifies.
-    ///
-    /// @param anyMember false to omit that last case
-    private Set<NodeId> eligible(boolean anyMember) {
-        Set<NodeId> outsideNat = new HashSet<>();
-        Set<NodeId> direct = new HashSet<>();
-        Set<NodeId> cutOff = new HashSet<>();
-        for (Peer peer : peers.values()) {
-            if (peer.summary().cutOff()) {
-                cutOff.add(peer.id());
-            }
-            if (peer.summary().isDirect()
-                    && peer.endpoints().alive()
-                    && !PathKind.usesWebSocket(peer.summary().kind())) {
-                direct.add(peer.id());
-                if (peer.summary().outside() != null && peer.endpoints().relays().isEmpty()) {
-                    outsideNat.add(peer.id());
-                }
-            }
+    private static boolean isReachedByUdp(Peer peer) {
+        return peer.summary().isDirect()
+                && peer.endpoints().alive()
+                && !PathKind.usesWebSocket(peer.summary().kind());
+    }
+
+    /// The preferred relays of a node behind NAT: the members outside its NAT, which other nodes
+    /// there also reach, unless they need relays themselves.
+    private Set<NodeId> outsideNat() {
+        return peers.values().stream()
+                .filter(it -> it.summary().outside() != null && it.endpoints().relays().isEmpty())
+                .filter(RelaySelector::isReachedByUdp)
+                .map(Peer::id)
+                .collect(Collectors.toSet());
+    }
+
+    /// The members to ask if no preferred relay answers, or if there is none, as for a node without
+    /// NAT. Any directly reachable member qualifies, but only while another is unreachable.
+    private Set<NodeId> reserve() {
+        List<Peer> cutOff = peers.values().stream().filter(it -> it.summary().cutOff()).toList();
+        Set<NodeId> reserve = new HashSet<>();
+        if (!cutOff.isEmpty()) {
+            peers.values().stream()
+                    .filter(RelaySelector::isReachedByUdp)
+                    .forEach(it -> reserve.add(it.id()));
         }
         if (cutOff.size() == 1) {
             // That member may still answer probes, but it cannot be the relay to itself.
-            direct.removeAll(cutOff);
+            reserve.remove(cutOff.getFirst().id());
         }
-        return outsideNat.isEmpty() && !cutOff.isEmpty() && anyMember ? direct : outsideNat;
+        return reserve;
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.paths.Times.ZERO;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,7 +99,8 @@ class RelaySelectorTest {
             int number = (int) peer.id().low();
             peer.path().fallBackTo(Endpoint.of(IpAddress.v4(number), 51820), "test", ZERO);
             if (number <= silent) {
-                peer.health().failed(TunnelHealth.SILENT, ZERO);
+                peer.health().update(true, ZERO);
+                peer.health().failed(TunnelHealth.SILENT, ZERO.plus(Timings.SECOND));
             }
             assertTrue(peer.renew(ZERO));
         }
@@ -107,6 +110,39 @@ class RelaySelectorTest {
         List<Long> asked =
                 relays.dueProbes(ZERO).keySet().stream().map(NodeId::low).sorted().toList();
         assertEquals(expected, asked.toString());
+    }
+
+    /// A public node advertises relays for ten minutes after it has needed one.
+    @Test
+    void aMemberWithRelaysOfItsOwnIsAskedOnceTheOthersAreSilent() {
+        NodeId preferred = new NodeId(0, 1);
+        NodeId spare = new NodeId(0, 2);
+        RelayEndpoints endpoints = new RelayEndpoints();
+        NavigableMap<NodeId, Peer> peers =
+                peers(
+                        List.of(
+                                Topologies.member(preferred, List.of(), List.of()),
+                                Topologies.member(spare, List.of(), List.of(preferred)),
+                                Topologies.member(PEER, List.of(), List.of(preferred))),
+                        endpoints);
+        for (NodeId id : List.of(preferred, spare)) {
+            Endpoint at = Endpoint.of(IpAddress.v4((int) id.low()), 51820);
+            peers.get(id).path().fallBackTo(at, "test", ZERO);
+            assertTrue(peers.get(id).reached(at, Endpoint.of(IpAddress.v4(99), 40000), ZERO));
+        }
+        Relays relays = new Relays();
+        RelaySelector selector = new RelaySelector(relays, endpoints, peers);
+
+        List<NodeId> asked = new ArrayList<>();
+        for (int minute = 1; minute <= 6; minute++) {
+            PathTime now = ZERO.plus(minute * Timings.MINUTE);
+            peers.values().forEach(peer -> peer.renew(now));
+            selector.select(SELF, now);
+            relays.dueProbes(now).keySet().stream().sorted().forEach(asked::add);
+        }
+
+        assertEquals(
+                List.of(1L, 1L, 1L, 1L, 1L, 2L, 1L, 2L), asked.stream().map(NodeId::low).toList());
     }
 
     @ParameterizedTest
