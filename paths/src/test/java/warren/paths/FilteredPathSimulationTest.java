@@ -206,6 +206,28 @@ class FilteredPathSimulationTest {
         }
     }
 
+    /// A trial needs a handshake and four rounds, and the way back needs another handshake.
+    @Test
+    void aFailedRetryOnASlowLinkCostsAtMostTenRoundTrips() {
+        cluster(true);
+        hub.ignoreDisguisedProbes();
+        pass(60 + random.nextInt(20));
+        internet.delay(hub, Timings.SECOND / 2);
+        pass(20);
+        install(Filter.LARGE, hub, member);
+        pass(150);
+
+        boolean retried = false;
+        int stalled = 0;
+        for (int second = 0; second < 900; second++) {
+            retried |= !filtered.path(hub).isIndirect();
+            stalled = filtered.reaches(hub) ? 0 : stalled + 1;
+            assertTrue(stalled <= 10, describe(hub));
+            pass(1);
+        }
+        assertTrue(retried, describe(hub));
+    }
+
     @Test
     void aPeerThatNeverAnswersDisguisedProbesIsStillRetried() {
         cluster(true);
