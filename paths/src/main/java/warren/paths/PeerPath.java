@@ -27,6 +27,7 @@ final class PeerPath {
     private final Fallbacks fallbacks = new Fallbacks(failed);
     private final CandidateRotation rotation = new CandidateRotation();
     private final EndpointSearch search;
+    private final SessionPolicy sessions;
 
     /// Only [#apply] changes the state.
     private PathState state;
@@ -44,6 +45,7 @@ final class PeerPath {
         this.transitions = transitions;
         this.activity = new PeerActivity(now);
         this.search = new EndpointSearch(upgrades, kinds, activity, failed, fallbacks, now);
+        this.sessions = new SessionPolicy(activity, failed, fallbacks);
         this.state = new PathState.Searching(null, now);
     }
 
@@ -276,14 +278,7 @@ final class PeerPath {
 
     private void fallBack(PathState.Event event, Endpoint to, PathTime now) {
         search.stop();
-        // The entry point's reply also makes gossip ping it. That handshake would still go to the
-        // previous endpoint, and WireGuard would repeat it only after 5 s.
-        boolean firstContact = kinds.apply(to) == PathKind.WEBSOCKET && !activity.hasEverReceived();
-        switchTo(event, firstContact ? NewSession.ALWAYS : repeatIfOverdue(now), now);
-    }
-
-    private NewSession repeatIfOverdue(PathTime now) {
-        return activity.isHandshakeOverdue(now) ? NewSession.IF_BEGUN : NewSession.IF_NEEDED;
+        switchTo(event, sessions.forFallback(kinds.apply(to), now), now);
     }
 
     /// Chooses the first endpoint of a peer, and further ones while no session comes up. Call it
@@ -352,12 +347,12 @@ final class PeerPath {
 
     private void useFound(Endpoint found, PathTime now) {
         Endpoint current = current();
-        NewSession repeat = repeatIfOverdue(now);
+        String reason = "it has answered a probe";
         if (current != null && works() && (activity.hasEverReceived() || isIndirect(current))) {
-            switchTo(new PathState.Upgraded(found, "it has answered a probe"), repeat, now);
+            switchTo(new PathState.Upgraded(found, reason), sessions.forTrial(now), now);
         } else {
             failed.retriedUrgently(found, now);
-            switchTo(new PathState.Replaced(found, "it has answered a probe"), repeat, now);
+            switchTo(new PathState.Replaced(found, reason), sessions.forReplacement(now), now);
         }
     }
 
@@ -369,15 +364,7 @@ final class PeerPath {
                         : fallbacks.afterSilence(current(), activity.silentNanos(now));
         if (next != null) {
             failed.retriedUrgently(next, now);
-            // A direct endpoint that has answered no probe will not answer a handshake either, even
-            // if that handshake is too recent to be overdue or to have been observed.
-            boolean futile =
-                    activity.isHandshakeOverdue(now)
-                            || (!isRelayed() && !activity.hasEverReceived());
-            NewSession repeat =
-                    futile && fallbacks.takeHandshake()
-                            ? NewSession.IF_BEGUN
-                            : NewSession.IF_NEEDED;
+            NewSession repeat = sessions.forTurn(isRelayed(), now);
             switchTo(new PathState.Replaced(next, "no probe has found the peer"), repeat, now);
         }
     }
@@ -392,18 +379,11 @@ final class PeerPath {
         return write == null ? null : write.endpoint();
     }
 
-    /// When the switch to [#pending] starts a new session. After a failed check, every switch
-    /// starts a new session, because a filter may drop only handshakes.
+    /// When the switch to [#pending] starts a new session.
     NewSession newSession() {
-        if (write == null) {
-            return NewSession.IF_NEEDED;
-        }
-        if (!failed.isEmpty()) {
-            return NewSession.ALWAYS;
-        }
-        return write.newSession() == NewSession.IF_NEEDED && isIndirect(write.endpoint())
-                ? NewSession.IF_ESTABLISHED
-                : write.newSession();
+        return write == null
+                ? NewSession.IF_NEEDED
+                : sessions.atWrite(write.newSession(), kinds.apply(write.endpoint()));
     }
 
     @Nullable Endpoint current() {

@@ -462,6 +462,20 @@ class PeerPathTest {
     }
 
     @Test
+    void aTrialRepeatsAHandshakeThatTheRelayHasNotAnswered() {
+        path.fallBackTo(RELAY, "test", ZERO);
+        observe(RELAY, 0, 148);
+        path.update(reach(), relays, ZERO);
+
+        var _ = path.next(ZERO);
+        path.answered(NEAR, ZERO);
+        var _ = path.next(ZERO);
+
+        assertTrue(path.isOnTrial());
+        assertEquals(NewSession.IF_BEGUN, path.newSession());
+    }
+
+    @Test
     void eachTransitionIsReportedWithItsReason() {
         List<List<Object>> reported = new ArrayList<>();
         path =
