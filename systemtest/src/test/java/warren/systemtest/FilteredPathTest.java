@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -85,5 +87,7 @@ final class FilteredPathTest {
         for (WarrenNode node : List.of(entry, member, filtered)) {
             node.await("no problems", agent -> agent.status().problems().isEmpty());
         }
+        String doctor = filtered.warren("doctor").out().replaceAll("\\s+", " ");
+        assertTrue(doctor.contains("is switched off by `transport = websocket`"), doctor);
     }
 }

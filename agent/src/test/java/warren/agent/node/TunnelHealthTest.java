@@ -75,6 +75,19 @@ class TunnelHealthTest {
         assertEquals("direct", peer().path());
     }
 
+    /// Under heavy loss, a check may get no reply at all, and then names another fault.
+    @Test
+    void whyMeasuresTheLossOnAPathThatHasFailedItsCheck() throws IOException {
+        agents.network().filterTunnels(0);
+        pass(30);
+        agents.network().filterTunnels(Integer.MAX_VALUE);
+        a.host().losePings(70);
+
+        var why = a.daemon().call(Routes.WHY, new WhyRequest(null, "b")).explanation();
+
+        assertTrue(why.verdict().contains("b answers only 6 of 20 pings"), why::verdict);
+    }
+
     @Test
     void whyTestsLargePacketsAlthoughThePeersAgentIsStopped() throws IOException {
         b.attach();
