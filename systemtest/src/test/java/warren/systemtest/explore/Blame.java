@@ -152,11 +152,24 @@ record Blame(World world) {
         return finding.cause().contains("cause is unknown");
     }
 
+    /// Whether faults of their own have silenced all of the reporter's peers. The reporter cannot
+    /// tell that from a fault in its own network.
+    private boolean lacksWitness(String reporter) {
+        return world.nodes().stream()
+                .map(Node::name)
+                .filter(name -> !name.equals(reporter))
+                .allMatch(
+                        name ->
+                                world.faults().stream().anyMatch(it -> it.node().equals(name))
+                                        && !new Connectivity(world).connects(reporter, name));
+    }
+
     /// Whether a finding names an active fault, or the node that has it. One that calls the cause
-    /// unknown explains nothing, whichever node it names. A delay does not explain another fault.
+    /// unknown explains nothing, whichever node it names, unless it rightly says that no peer
+    /// is left to ask. A delay does not explain another fault.
     boolean locates(String reporter, Finding finding) {
         if (hasUnknownCause(finding)) {
-            return false;
+            return finding.cause().contains("reaches no peer") && lacksWitness(reporter);
         }
         String host = Objects.requireNonNullElse(finding.node(), reporter);
         return world.faults().stream()

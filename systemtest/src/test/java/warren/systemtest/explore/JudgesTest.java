@@ -140,6 +140,17 @@ final class JudgesTest {
     }
 
     @Test
+    void reachingNoPeerIsAnExplanationOnlyIfAllPeersHaveFaults() {
+        Finding alone =
+                finding("peer-unreachable", "the cause is unknown; this node reaches no peer")
+                        .getFirst();
+        World both = Worlds.lan("inject birch power-off; inject cedar drop-all");
+        assertTrue(new Blame(both).locates("alder", alone));
+        assertFalse(new Blame(Worlds.lan("inject birch power-off")).locates("alder", alone));
+        assertFalse(new Blame(Worlds.lan("inject alder drop-all")).locates("alder", alone));
+    }
+
+    @Test
     void anExcusedFindingCountsOnceInACheck() {
         World world = Worlds.lan("inject alder freeze-relay; repair alder freeze-relay");
         Reports reports = new Canned(finding("process-frozen", "it was stopped"), List.of());

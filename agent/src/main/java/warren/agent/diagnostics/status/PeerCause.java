@@ -267,6 +267,9 @@ record PeerCause(
                 when(isSilent(), PEER_UNREACHABLE, silence())
                         .because(!isLostToAll(), UNKNOWN)
                         .because(
+                                alone,
+                                "this node reaches no peer at all, so the fault may be in its own network")
+                        .because(
                                 isLostToAll(),
                                 "the nodes that this node reaches get no answer from it either, so its host is probably off or disconnected")
                         .fix(
