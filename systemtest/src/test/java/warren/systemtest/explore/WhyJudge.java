@@ -27,11 +27,13 @@ final class WhyJudge {
     /// The calls in progress on one node about each node. A failing call mostly waits.
     private static final int PARALLEL_CALLS = 10;
 
-    /// Under `heavy-loss`, one handshake in six passes. This many show both results.
-    private static final int PROBES_UNDER_LOSS = 50;
+    /// Under `heavy-loss`, one TCP handshake in six passes. A batch of ten takes 1.5 s.
+    ///
+    /// The path also has gaps in which nothing passes. After a change of the endpoint, WireGuard
+    /// repeats its handshake every 5 s, and loses 70% of them. So half of the gaps outlast five
+    /// batches, and one in 600 outlasts this limit.
+    private static final int PROBES_UNDER_LOSS = 600;
 
-    /// Those probes are spread over time, because such a path also has gaps in which no handshake
-    /// passes, such as after a change of the endpoint.
     private static final int PROBES_AT_ONCE = 10;
 
     /// One call of `why`, on `node`.
