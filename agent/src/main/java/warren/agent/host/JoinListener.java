@@ -165,7 +165,6 @@ final class JoinListener implements Closeable {
     private void serve(Socket socket, IpAddress source, long deadlineNanos) {
         try (socket;
                 JoinResponder responder = handler.responder()) {
-            responder.limit(newest -> limiter.hear(source, newest, System.nanoTime()));
             new Exchange(socket, responder, source, deadlineNanos).run();
         } catch (IOException e) {
             logFailure(source, e.getMessage());
@@ -190,6 +189,7 @@ final class JoinListener implements Closeable {
         private final IpAddress source;
         private final long deadlineNanos;
         private boolean finished;
+        private boolean limited;
 
         Exchange(Socket socket, JoinResponder responder, IpAddress source, long deadlineNanos) {
             this.socket = socket;
@@ -199,6 +199,7 @@ final class JoinListener implements Closeable {
         }
 
         void run() throws IOException {
+            responder.limit(this::isWithinRate);
             InputStream in = socket.getInputStream();
             byte[] chunk = new byte[CHUNK];
             boolean began = false;
@@ -222,17 +223,29 @@ final class JoinListener implements Closeable {
             }
         }
 
+        private boolean isWithinRate(boolean newest) {
+            limited = !limiter.hear(source, newest, System.nanoTime());
+            return !limited;
+        }
+
         private void execute(Iterator<JoinStep> steps) throws IOException {
             OutputStream out = socket.getOutputStream();
             while (steps.hasNext()) {
                 switch (steps.next()) {
                     case JoinStep.Send(byte[] bytes) -> out.write(bytes);
                     case JoinStep.Install install -> admit(install);
+                    case JoinStep.Failed _ when limited -> signalBusy();
                     case JoinStep.Failed(_, String message, _) -> {
                         logFailure(source, message);
                         finished = true;
                     }
-                    case JoinStep.Done _ -> finished = true;
+                    case JoinStep.Done _ -> {
+                        // A holder may repeat its redemption, so the global limit applies here too.
+                        if (responder.hasRedeemed() && limiter.admit(System.nanoTime())) {
+                            limiter.refund(source);
+                        }
+                        finished = true;
+                    }
                     case JoinStep.Joined _ ->
                             throw new IllegalStateException("a responder does not join");
                 }
@@ -245,14 +258,22 @@ final class JoinListener implements Closeable {
             if (!pending.remove(socket)
                     || !limiter.admit(System.nanoTime())
                     || !joinPermits.tryAcquire()) {
-                throw new IOException("too many joins at once");
+                signalBusy();
+                return;
             }
             try {
                 handler.install(wanted, source);
+                limiter.refund(source);
                 execute(responder.installed());
             } finally {
                 joinPermits.release();
             }
+        }
+
+        private void signalBusy() throws IOException {
+            finished = true;
+            LOG.log(Level.DEBUG, "join postponed source={0} reason=too many joins at once", source);
+            BusySignal.send(socket.getOutputStream());
         }
     }
 

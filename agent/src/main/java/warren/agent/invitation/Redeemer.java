@@ -4,13 +4,12 @@ package warren.agent.invitation;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
+import warren.agent.join.AddressSearch;
 import warren.agent.join.FailedDial;
 import warren.agent.join.JoinAddress;
 import warren.agent.join.JoinDialer;
@@ -73,29 +72,15 @@ public final class Redeemer {
     /// @param objection consulted before the invitation is used
     /// @throws JoinDialer.NotJoinedException if the issuer answers at none of them
     public Redeemed redeem(List<JoinAddress> addresses, JoinInitiator.Objection objection)
-            throws RefusedException, JoinDialer.NotJoinedException {
-        List<FailedDial> failures = new ArrayList<>();
-        for (JoinAddress seed : addresses) {
-            for (JoinAddress.Target target : resolve(seed, failures)) {
-                try (JoinConnection connection = FailedDial.connect(target, host)) {
-                    return new Redeemed(exchange(connection, objection), seed);
-                } catch (RefusedException e) {
-                    throw e;
-                } catch (IOException e) {
-                    failures.add(FailedDial.of(seed, target, e));
-                }
-            }
-        }
-        throw new JoinDialer.NotJoinedException(failures);
-    }
-
-    private static List<JoinAddress.Target> resolve(JoinAddress seed, List<FailedDial> failures) {
-        try {
-            return seed.resolve();
-        } catch (UnknownHostException _) {
-            failures.add(FailedDial.unresolved(seed));
-            return List.of();
-        }
+            throws IOException {
+        return AddressSearch.patiently(
+                host,
+                addresses,
+                (seed, target) -> {
+                    try (JoinConnection connection = FailedDial.connect(target, host)) {
+                        return new Redeemed(exchange(connection, objection), seed);
+                    }
+                });
     }
 
     private ClusterSecret exchange(JoinConnection connection, JoinInitiator.Objection objection)

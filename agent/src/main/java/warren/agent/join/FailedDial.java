@@ -9,6 +9,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.agent.host.BusySignal;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
 import warren.net.IpAddress;
@@ -27,6 +28,8 @@ public record FailedDial(
         IOException error) {
     /// The causes, beginning with those that reveal the most about the member.
     public enum Cause {
+        /// The member limits the rate of joins, and asks this node to try again.
+        BUSY,
         /// The agent shares no secret with this member.
         WRONG_SECRET,
         /// A node answers, but it did not issue the invitation.
@@ -67,7 +70,7 @@ public record FailedDial(
     /// Connects, and marks a failure so that [#of] can tell it from a failure of the exchange.
     public static JoinConnection connect(JoinAddress.Target target, Host host) throws IOException {
         try {
-            return target.dialer().dial(host);
+            return BusySignal.watch(target.dialer().dial(host));
         } catch (DialException e) {
             throw e;
         } catch (IOException e) {
@@ -89,6 +92,7 @@ public record FailedDial(
         Cause cause =
                 switch (error) {
                     case Classified known -> known.kind;
+                    case BusySignal.BusyException _ -> Cause.BUSY;
                     case DialException _ -> Cause.WEBSOCKET;
                     case SocketTimeoutException _ -> Cause.STALLED;
                     default -> Cause.CLOSED;

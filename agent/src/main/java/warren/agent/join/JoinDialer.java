@@ -2,8 +2,6 @@
 package warren.agent.join;
 
 import java.io.IOException;
-import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -82,24 +80,13 @@ public record JoinDialer(
 
     /// Tries the seeds in order, with every address that their names resolve to, until a member
     /// answers. Stops if a member refuses, since the others would refuse as well.
-    public Welcome join(List<JoinAddress> seeds, Records records) throws NotJoinedException {
-        List<FailedDial> failures = new ArrayList<>();
-        for (JoinAddress seed : seeds) {
-            try {
-                for (Target target : seed.resolve()) {
-                    try {
-                        return dial(seed, target, records);
-                    } catch (NotJoinedException refused) {
-                        throw refused;
-                    } catch (IOException e) {
-                        failures.add(FailedDial.of(seed, target, e));
-                    }
-                }
-            } catch (UnknownHostException _) {
-                failures.add(FailedDial.unresolved(seed));
-            }
-        }
-        throw new NotJoinedException(failures);
+    public Welcome join(List<JoinAddress> seeds, Records records) throws IOException {
+        return AddressSearch.once(seeds, (seed, target) -> dial(seed, target, records));
+    }
+
+    /// Like [#join], but waits for a member that is busy.
+    public Welcome joinPatiently(List<JoinAddress> seeds, Records records) throws IOException {
+        return AddressSearch.patiently(host, seeds, (seed, target) -> dial(seed, target, records));
     }
 
     /// The cluster holds a record of this node that is as new or newer, for example because this

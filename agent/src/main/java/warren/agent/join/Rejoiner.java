@@ -164,7 +164,7 @@ public final class Rejoiner {
 
     /// Gives the member the record that lists the secret just received. Until it has that record,
     /// the two derive different preshared keys, so the record cannot travel through the tunnel.
-    private void presentNewSecret(JoinAddress address) {
+    private void presentNewSecret(JoinAddress address) throws IOException {
         try {
             join(address);
         } catch (JoinDialer.NotJoinedException e) { // the member tries the new secret later
@@ -235,14 +235,14 @@ public final class Rejoiner {
         handler.welcome(welcome);
     }
 
-    private JoinDialer.Welcome join(JoinAddress address) throws JoinDialer.NotJoinedException {
+    private JoinDialer.Welcome join(JoinAddress address) throws IOException {
         return join(address, gossip.keyring().secrets(), null);
     }
 
     /// Tries the secrets in order, since a member may still use an older one.
     private JoinDialer.Welcome join(
             JoinAddress address, List<ClusterSecret> secrets, @Nullable NodeRecord responder)
-            throws JoinDialer.NotJoinedException {
+            throws IOException {
         for (int i = 0; ; i++) {
             ClusterSecret secret = secrets.get(i);
             try {

@@ -124,7 +124,7 @@ final class JoinCause {
         }
         boolean hostFound =
                 switch (best.cause()) {
-                    case CLOSED, STALLED, AGENT_STOPPED -> true;
+                    case BUSY, CLOSED, STALLED, AGENT_STOPPED -> true;
                     case WRONG_SECRET, OTHER_NODE -> !isPrivate(best) || isPrivate(dial);
                     default -> false;
                 };
@@ -141,6 +141,14 @@ final class JoinCause {
                         ? "TCP port " + tcp.at().port()
                         : "the port of " + dial.seed();
         return switch (dial.cause()) {
+            case BUSY ->
+                    new Row(
+                            member + " is too busy to admit this node",
+                            Remedy.of("try again with `--wait 10m`"),
+                            Remedy.of(
+                                    "look on the member for failing joins from this host's public address,"
+                                            + " which count against the same limit",
+                                    "journalctl -u warren | grep 'join failed'"));
             case WRONG_SECRET ->
                     new Row(
                             "this node shares no secret with the agent that answered",
@@ -158,7 +166,7 @@ final class JoinCause {
                     new Row(
                             member + " closed the connection early",
                             Remedy.of(
-                                    "try again with `--wait 1m`, because a member limits simultaneous joins"),
+                                    "try again with `--wait 1m`, because members of earlier releases close the connection when they are busy"),
                             CHECK_MEMBER);
             case INVALID_REPLY ->
                     new Row(

@@ -222,7 +222,7 @@ final class NodeMaker {
         JoinInitiator.Objection objection =
                 network -> joinRefusal(network, credentials, record.newest);
         return new JoinDialer(host, credentials.cluster, credentials.secret, identity, objection)
-                .join(credentials.seeds.addresses(), record::above);
+                .joinPatiently(credentials.seeds.addresses(), record::above);
     }
 
     private Keys keysFor(ClusterId cluster) {

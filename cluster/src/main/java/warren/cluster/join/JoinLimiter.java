@@ -2,6 +2,7 @@
 package warren.cluster.join;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.List;
 import java.util.Map;
 import warren.cluster.node.BoundedMap;
 import warren.net.IpAddress;
@@ -15,7 +16,8 @@ import warren.net.limit.TokenBucket;
 /// or a replay of one, counts against its source: there is a token bucket for each IPv4 address and
 /// each IPv6 `/64`. A joining node that then proves its identity counts against a global token
 /// bucket. So unauthenticated clients, replays and evicted nodes cannot drain the global bucket.
-/// Silent connections do not count.
+/// Silent connections do not count. A source gets its token back when an exchange succeeds, so
+/// many hosts behind one NAT can join together.
 ///
 /// If the table of sources is full, the one least recently seen is forgotten, so memory is bounded.
 public final class JoinLimiter {
@@ -68,6 +70,19 @@ public final class JoinLimiter {
     public boolean admit(long nowNanos) {
         synchronized (lock) {
             return total.take(nowNanos);
+        }
+    }
+
+    /// Returns a token to each bucket of a source whose node was admitted or has redeemed an
+    /// invitation. Do not call it for an exchange that a replay can complete.
+    public void refund(IpAddress address) {
+        synchronized (lock) {
+            for (boolean newest : List.of(true, false)) {
+                TokenBucket bucket = sources.get(new Source(source(address), newest));
+                if (bucket != null) {
+                    bucket.giveBack();
+                }
+            }
         }
     }
 }

@@ -175,6 +175,11 @@ public final class JoinResponder implements AutoCloseable {
         return new JoinResponse(channel, welcome, membership.evictions(), known);
     }
 
+    /// Whether this exchange has given the secret to the holder of an invitation.
+    public boolean hasRedeemed() {
+        return redemption != null && redemption.isGranted();
+    }
+
     /// Call it when the stream has ended.
     public List<JoinStep> onEnd() {
         List<JoinStep> steps = new ArrayList<>();

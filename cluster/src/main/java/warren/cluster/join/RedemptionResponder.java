@@ -16,6 +16,7 @@ final class RedemptionResponder {
     private final InvitationIssuer issuer;
     private InvitationId id = new InvitationId(0);
     private byte[] handshakeHash = {};
+    private boolean granted;
 
     RedemptionResponder(JoinChannel channel, Identity identity, InvitationIssuer issuer) {
         this.channel = channel;
@@ -74,6 +75,7 @@ final class RedemptionResponder {
             return List.of(failed("a redemption without proof of identity was refused"));
         }
         Redemption decision = issuer.redeem(id, holder.id());
+        granted = decision instanceof Redemption.Granted;
         byte[] message = RedemptionCodec.decision(decision);
         JoinStep reply = new JoinStep.Send(channel.seal(message));
         Arrays.fill(message, (byte) 0);
@@ -82,6 +84,10 @@ final class RedemptionResponder {
                 decision instanceof Redemption.Denied denied
                         ? failed(denied.message() + " (ID " + id + ")")
                         : new JoinStep.Done());
+    }
+
+    boolean isGranted() {
+        return granted;
     }
 
     private static List<JoinStep> refuse() {

@@ -56,8 +56,10 @@ public final class Routes {
     /// Requests that change the node may have to wait until the tunnel's process has started.
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
 
-    /// A join tries every endpoint of the token in turn, at most 10 s each.
-    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
+    /// A join tries every endpoint of the token in turn, at most 10 s each. It then waits up to 90
+    /// s
+    /// for a busy member, in each of its two exchanges.
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(5);
 
     /// The kernel needs tens of milliseconds for each container's link, and more on a busy host.
     private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(10);

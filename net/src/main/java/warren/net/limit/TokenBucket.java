@@ -41,6 +41,11 @@ public final class TokenBucket {
         return true;
     }
 
+    /// Returns one token, unless the bucket is full.
+    public void giveBack() {
+        tokens = Math.min(capacity, tokens + 1);
+    }
+
     private void refill(long nowNanos) {
         if (!started) {
             started = true;

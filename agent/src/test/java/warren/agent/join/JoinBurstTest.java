@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.join;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.host.BusySignal;
+import warren.agent.host.Host;
+import warren.agent.host.JoinConnection;
+import warren.agent.host.LinuxHost;
+import warren.agent.host.Stubs;
+import warren.agent.invitation.Redeemer;
+import warren.agent.member.GossipLoop;
+import warren.agent.member.MemberListener;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.SavedNode;
+import warren.agent.store.StateDirectory;
+import warren.agent.store.TestNodes;
+import warren.agent.tunnel.FakeTunnel;
+import warren.cluster.join.Invitation;
+import warren.cluster.join.InvitationId;
+import warren.cluster.join.Redemption;
+import warren.cluster.join.RedemptionInitiator;
+import warren.cluster.node.FastCurves;
+import warren.cluster.node.HostPort;
+import warren.cluster.node.NodeId;
+import warren.cluster.secret.ClusterSecret;
+
+/// Many hosts that share an address join one member, over real TCP on the loopback.
+@Timeout(120)
+@ExtendWith(FastCurves.class)
+class JoinBurstTest {
+    private static final int HOSTS = 50;
+    private static final InvitationId OPEN = new InvitationId(1);
+    private static final InvitationId EXPIRED = new InvitationId(2);
+
+    @TempDir Path directory;
+
+    private final Host host = new LinuxHost(new FakeTunnel());
+    private final SavedNode member = TestNodes.node("member", 1);
+    private final List<NodeId> uses = new CopyOnWriteArrayList<>();
+    private GossipLoop gossip;
+    private Closeable listener;
+    private HostPort seed;
+
+    @BeforeEach
+    void listen() throws IOException {
+        NodeFiles files = new NodeFiles(StateDirectory.open(directory));
+        TestNodes.save(files, member);
+        MemberListener ignoring = Stubs.of(MemberListener.class, (_, _, _) -> null);
+        gossip = new GossipLoop(host, member, files, 51821, ignoring);
+        gossip.start();
+        try (ServerSocket probe = new ServerSocket(0)) {
+            seed = new HostPort("127.0.0.1", probe.getLocalPort());
+        }
+        listener =
+                host.listen(
+                        seed.port(),
+                        new JoinServer(host, member, gossip, () -> null, ignoring, this::decide));
+    }
+
+    private Redemption decide(InvitationId id, NodeId holder) {
+        if (id.equals(EXPIRED)) {
+            return Redemption.Denied.EXPIRED;
+        }
+        uses.add(holder);
+        return new Redemption.Granted(TestNodes.secret());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        listener.close();
+        gossip.stop();
+    }
+
+    /// Without refunds, the rate limit would make the last hosts give up.
+    @Test
+    void fiftyHostsJoinWithOneUseEach() throws Exception {
+        List<Callable<JoinDialer.Welcome>> joins = new ArrayList<>();
+        for (int i = 0; i < HOSTS; i++) {
+            SavedNode node = TestNodes.node("n" + i, 2 + i);
+            joins.add(() -> redeemAndJoin(node));
+        }
+        try (ExecutorService threads = Executors.newFixedThreadPool(HOSTS)) {
+            for (Future<JoinDialer.Welcome> join : threads.invokeAll(joins)) {
+                assertEquals(member.own(), join.get().joined().responder());
+            }
+        }
+        assertEquals(HOSTS, uses.size());
+        assertEquals(HOSTS, gossip.view().members().size());
+    }
+
+    @Test
+    void failedExchangesStillExhaustTheLimit() throws IOException {
+        int answered = 0;
+        while (answered < HOSTS && isAnswered(EXPIRED)) {
+            answered++;
+        }
+        assertTrue(answered >= 5 && answered < HOSTS, answered + " redemptions were answered");
+    }
+
+    @Test
+    void successfulExchangesDoNotExhaustTheLimit() throws IOException {
+        SavedNode node = TestNodes.node("joiner", 2);
+        var dialer = new JoinDialer(host, TestNodes.CLUSTER, TestNodes.secret(), node.identity());
+        for (int i = 0; i < 20; i++) {
+            assertTrue(isAnswered(OPEN), "redemption " + i);
+        }
+        for (int i = 0; i < 20; i++) {
+            JoinDialer.Welcome _ = dialer.join(JoinAddress.tcp(List.of(seed)), _ -> node.own());
+        }
+    }
+
+    /// Returns false if the member is busy.
+    private boolean isAnswered(InvitationId id) throws IOException {
+        var target = new JoinAddress.Tcp(seed).resolve().getFirst();
+        try (JoinConnection connection = FailedDial.connect(target, host);
+                var holder = new RedemptionInitiator(invitation(id))) {
+            connection.write(holder.start(host.random()));
+            for (byte[] bytes = connection.read(); bytes != null; bytes = connection.read()) {
+                if (holder.onBytes(bytes) instanceof RedemptionInitiator.Authenticated) {
+                    connection.write(holder.claim(member.identity()));
+                }
+            }
+            return true;
+        } catch (BusySignal.BusyException _) {
+            return false;
+        }
+    }
+
+    private JoinDialer.Welcome redeemAndJoin(SavedNode node) throws IOException {
+        List<JoinAddress> seeds = JoinAddress.tcp(List.of(seed));
+        StateDirectory state = StateDirectory.open(directory.resolve(node.own().name()));
+        ClusterSecret secret =
+                new Redeemer(host, state, invitation(OPEN)).redeem(seeds, _ -> null).secret();
+        return new JoinDialer(host, TestNodes.CLUSTER, secret, node.identity())
+                .joinPatiently(seeds, _ -> node.own());
+    }
+
+    private Invitation invitation(InvitationId id) {
+        return Invitation.issue(TestNodes.CLUSTER, member.identity(), id, List.of(seed));
+    }
+}
