@@ -4,6 +4,8 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.control.CniSetup;
+import warren.control.api.Outcome;
+import warren.control.api.Routes;
 
 /// `warren cni enable` and `warren cni disable`.
 final class CniCommand {
@@ -23,9 +25,11 @@ final class CniCommand {
         if (enable) {
             PodmanBackend.letPodmanSelect();
         }
-        CniSetup setup = console.client().cni(enable);
+        Outcome<CniSetup> outcome =
+                console.agent().call(enable ? Routes.ENABLE_CNI : Routes.DISABLE_CNI);
+        CniSetup setup = outcome.get();
         if (arguments.has(Option.JSON)) {
-            console.out().println(setup.jsonText());
+            console.out().println(outcome.jsonText());
         } else if (enable) {
             KeyValueTable facts = new KeyValueTable();
             facts.add("network", setup.name());

@@ -12,6 +12,8 @@ import warren.control.DeviceStatus;
 import warren.control.Durations;
 import warren.control.Message;
 import warren.control.NewDevice;
+import warren.control.api.Outcome;
+import warren.control.api.Routes;
 import warren.control.text.UserText;
 
 /// `warren device add`, `list` and `remove`.
@@ -36,7 +38,14 @@ final class DeviceCommand {
                     "device",
                     "connect laptops and phones with the WireGuard app",
                     List.of("add|list|remove", "[NAME]"),
-                    List.of(NETWORK, PUBLIC_KEY, ENDPOINT, NO_DNS, TTL, Option.JSON),
+                    List.of(
+                            NETWORK,
+                            PUBLIC_KEY,
+                            ENDPOINT,
+                            NO_DNS,
+                            TTL,
+                            Option.IF_NEEDED,
+                            Option.JSON),
                     DeviceCommand::run);
 
     private DeviceCommand() {}
@@ -74,13 +83,20 @@ final class DeviceCommand {
                         arguments.value(ENDPOINT),
                         arguments.has(NO_DNS),
                         ttl);
-        NewDevice added = console.client().addDevice(request);
+        Outcome<NewDevice> outcome =
+                IfNeeded.call(
+                        arguments,
+                        console,
+                        Routes.ADD_DEVICE,
+                        Routes.ADD_DEVICE_IF_NEEDED,
+                        request);
+        NewDevice added = outcome.get();
         console.out()
                 .print(
                         arguments.has(Option.JSON)
-                                ? added.jsonText() + "\n"
+                                ? outcome.jsonText() + "\n"
                                 : added.configuration());
-        if (console.out().checkError()) {
+        if (console.out().checkError() && !outcome.isUnchanged()) {
             DeviceStatus _ = console.client().removeDevice(new DeviceRef(added.device().name()));
             throw new IOException("the file could not be written, so the device was not added");
         }
@@ -119,6 +135,9 @@ final class DeviceCommand {
         if (arguments.optionalOperand(1) != null) {
             throw new UsageException("list takes no NAME");
         }
+        if (arguments.has(Option.IF_NEEDED)) {
+            throw new UsageException("only add and remove take --if-needed");
+        }
         List<DeviceStatus> devices = console.client().devices();
         if (arguments.has(Option.JSON)) {
             console.out().println(Message.jsonText(devices));
@@ -148,9 +167,17 @@ final class DeviceCommand {
 
     private static void remove(Arguments arguments, Console console)
             throws IOException, UsageException {
-        DeviceStatus removed = console.client().removeDevice(new DeviceRef(name(arguments)));
+        Outcome<DeviceStatus> removed =
+                IfNeeded.call(
+                        arguments,
+                        console,
+                        Routes.REMOVE_DEVICE,
+                        Routes.REMOVE_DEVICE_IF_NEEDED,
+                        new DeviceRef(name(arguments)));
         if (arguments.has(Option.JSON)) {
             console.out().println(removed.jsonText());
+        } else if (removed.isUnchanged()) {
+            console.out().println("This node has no device with that name.");
         }
     }
 

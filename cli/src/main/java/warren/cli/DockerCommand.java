@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import warren.agent.config.AgentConfig;
 import warren.control.DockerNetwork;
+import warren.control.api.Outcome;
+import warren.control.api.Routes;
 
 /// `warren docker enable` and `warren docker disable`.
 final class DockerCommand {
@@ -29,7 +31,9 @@ final class DockerCommand {
     private static int run(Arguments arguments, Console console)
             throws IOException, UsageException {
         boolean enable = isEnable(arguments.operand(0));
-        DockerNetwork network = console.client().docker(enable);
+        Outcome<DockerNetwork> outcome =
+                console.agent().call(enable ? Routes.ENABLE_DOCKER : Routes.DISABLE_DOCKER);
+        DockerNetwork network = outcome.get();
         if (!System.getenv().getOrDefault("DOCKER_HOST", "").isEmpty()) {
             console.err()
                     .println(
@@ -37,7 +41,7 @@ final class DockerCommand {
                                     + AgentConfig.FILE);
         }
         if (arguments.has(Option.JSON)) {
-            console.out().println(network.jsonText());
+            console.out().println(outcome.jsonText());
         } else if (enable) {
             KeyValueTable facts = new KeyValueTable();
             facts.add("network", network.name());

@@ -9,6 +9,8 @@ import warren.control.Message;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.api.ForgetRequest;
+import warren.control.api.NodeList;
+import warren.control.api.Outcome;
 import warren.control.api.Routes;
 
 /// `warren forget`: removes dead nodes from the lists of all nodes.
@@ -24,7 +26,7 @@ final class ForgetCommand {
                     "forget",
                     "remove dead nodes and release their addresses; they can rejoin",
                     List.of("[NODE...]"),
-                    List.of(DEAD_FOR, Option.JSON),
+                    List.of(DEAD_FOR, Option.IF_NEEDED, Option.JSON),
                     ForgetCommand::run);
 
     private ForgetCommand() {}
@@ -38,10 +40,12 @@ final class ForgetCommand {
                             ? "missing NODE or --dead-for DURATION"
                             : "give either NODE or --dead-for, not both");
         }
-        if (nodes.size() == 1) { // scripts expect one object, and older agents have this route
-            NodeRef forgotten = console.client().forget(new NodeRequest(nodes.getFirst()));
+        boolean ifNeeded = arguments.has(Option.IF_NEEDED);
+        // For one node, scripts expect one object, and older agents have this route.
+        if (nodes.size() == 1 && !ifNeeded) {
+            var outcome = console.agent().call(Routes.FORGET, new NodeRequest(nodes.getFirst()));
             console.out()
-                    .println(arguments.has(Option.JSON) ? forgotten.jsonText() : text(forgotten));
+                    .println(arguments.has(Option.JSON) ? outcome.jsonText() : text(outcome.get()));
             return Exit.DONE;
         }
         Long seconds =
@@ -51,10 +55,20 @@ final class ForgetCommand {
                                         .duration(DEAD_FOR, Duration.ZERO, Durations.MAX)
                                         .toSeconds()
                         : null;
+        var request = new ForgetRequest(nodes, seconds);
+        Outcome<NodeList> outcome =
+                ifNeeded
+                        ? console.callFor(Option.IF_NEEDED, Routes.FORGET_IF_NEEDED, request)
+                        : null;
         List<NodeRef> forgotten =
-                console.agent().call(Routes.FORGET_MANY, new ForgetRequest(nodes, seconds));
+                outcome != null
+                        ? outcome.get().nodes()
+                        : console.agent().call(Routes.FORGET_MANY, request);
         if (arguments.has(Option.JSON)) {
-            console.out().println(Message.jsonText(forgotten));
+            console.out()
+                    .println(outcome != null ? outcome.jsonText() : Message.jsonText(forgotten));
+        } else if (forgotten.isEmpty() && seconds == null) {
+            console.out().println("No such node is listed, so there is nothing to forget.");
         } else if (forgotten.isEmpty()) {
             console.out()
                     .println(

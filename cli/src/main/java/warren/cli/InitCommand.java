@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import warren.control.InitRequest;
 import warren.control.Membership;
+import warren.control.api.Outcome;
+import warren.control.api.Routes;
 
 /// `warren init`: makes this node the first of a new cluster.
 final class InitCommand {
@@ -24,6 +26,7 @@ final class InitCommand {
                             NETWORK,
                             Option.ENDPOINT,
                             Option.ALLOW_OVERLAP,
+                            Option.IF_NEEDED,
                             Option.JSON),
                     InitCommand::run);
 
@@ -36,11 +39,15 @@ final class InitCommand {
                         arguments.value(NETWORK),
                         arguments.values(Option.ENDPOINT),
                         arguments.has(Option.ALLOW_OVERLAP));
-        Membership membership = console.client().init(request);
+        Outcome<Membership> outcome =
+                IfNeeded.call(arguments, console, Routes.INIT, Routes.INIT_IF_NEEDED, request);
         if (arguments.has(Option.JSON)) {
-            console.out().println(membership.jsonText());
+            console.out().println(outcome.jsonText());
+        } else if (outcome.isUnchanged()) {
+            console.out().println("This node is already a member.");
+            MembershipText.print(outcome.get(), console.out());
         } else {
-            MembershipText.print(membership, console.out());
+            MembershipText.print(outcome.get(), console.out());
             console.out().println();
             console.out()
                     .println(

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
-import warren.control.api.AgentClient;
 import warren.control.api.EphemeralJoinRequest;
+import warren.control.api.JoinOptions;
+import warren.control.api.Outcome;
 import warren.control.api.Routes;
 
 /// `warren join -`: joins the cluster that a token names. The token is a secret, so it is read from
@@ -56,6 +56,7 @@ final class JoinCommand {
                             EPHEMERAL,
                             FORGET_AFTER,
                             Option.ALLOW_OVERLAP,
+                            Option.IF_NEEDED,
                             Option.JSON),
                     JoinCommand::run);
 
@@ -84,10 +85,12 @@ final class JoinCommand {
         Membership membership;
         try (Interruption _ =
                 new Interruption(() -> console.printError(interrupted(console, wait)))) {
-            membership = join(request, forgetAfter, wait, console);
+            Long seconds = forgetAfter == null ? null : (Long) forgetAfter.toSeconds();
+            membership = join(new JoinOptions(request, seconds), arguments, wait, console);
         }
         if (arguments.has(Option.JSON)) {
-            console.out().println(membership.jsonText());
+            console.out()
+                    .println(new Outcome<>(membership, !membership.alreadyMember()).jsonText());
         } else {
             if (membership.alreadyMember()) {
                 console.out()
@@ -126,15 +129,13 @@ final class JoinCommand {
 
     /// Retries temporary failures until `wait` has passed, and reports each new reason once.
     private static Membership join(
-            JoinRequest request, @Nullable Duration forgetAfter, Duration wait, Console console)
+            JoinOptions request, Arguments arguments, Duration wait, Console console)
             throws IOException {
         long deadline = System.nanoTime() + wait.toNanos();
         String reported = "";
         while (true) {
             try {
-                return forgetAfter == null
-                        ? console.client().join(request)
-                        : joinAsEphemeral(request, forgetAfter, console);
+                return attempt(request, arguments, console);
             } catch (RefusedException e) {
                 long left = deadline - System.nanoTime();
                 if (!e.problem().retryable() || left <= 0) {
@@ -150,22 +151,19 @@ final class JoinCommand {
         }
     }
 
-    private static Membership joinAsEphemeral(
-            JoinRequest request, Duration forgetAfter, Console console) throws IOException {
-        try {
-            return console.agent()
-                    .call(
-                            Routes.JOIN_EPHEMERAL,
-                            new EphemeralJoinRequest(request, forgetAfter.toSeconds()));
-        } catch (RefusedException e) {
-            if (!AgentClient.isUnknownRoute(e)) {
-                throw e;
-            }
-            throw new RefusedException(
-                    new Problem(
-                            "the running agent is too old for --ephemeral, so this node has not joined",
-                            "restart it with `systemctl restart warren`"));
+    /// Uses the oldest route that has the options.
+    private static Membership attempt(JoinOptions request, Arguments arguments, Console console)
+            throws IOException {
+        if (arguments.has(Option.IF_NEEDED)) {
+            return console.callFor(Option.IF_NEEDED, Routes.JOIN_IF_NEEDED, request).get();
         }
+        Long seconds = request.forgetAfterSeconds();
+        return seconds == null
+                ? console.client().join(request.join())
+                : console.callFor(
+                        EPHEMERAL,
+                        Routes.JOIN_EPHEMERAL,
+                        new EphemeralJoinRequest(request.join(), seconds));
     }
 
     private static void sleep(long nanos) throws InterruptedIOException {

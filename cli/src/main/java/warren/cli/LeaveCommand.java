@@ -10,6 +10,7 @@ import warren.control.ControlClient;
 import warren.control.DeviceStatus;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
+import warren.control.api.Outcome;
 import warren.control.api.Remedy;
 import warren.control.api.Routes;
 
@@ -23,7 +24,7 @@ final class LeaveCommand {
                     "leave",
                     "leave the cluster and remove this node's tunnel, rules and keys",
                     List.of(),
-                    List.of(FORCE, Option.JSON),
+                    List.of(FORCE, Option.IF_NEEDED, Option.JSON),
                     LeaveCommand::run);
 
     private LeaveCommand() {}
@@ -37,9 +38,16 @@ final class LeaveCommand {
                         .collect(Collectors.joining(", "));
         String devices = force ? deviceNames(console) : "";
         EntryPointWarnings.warnOfRemoval(null, console);
-        Membership left = agent.leave(new LeaveRequest(force));
+        var request = new LeaveRequest(force);
+        Outcome<Membership> outcome =
+                arguments.has(Option.IF_NEEDED)
+                        ? console.callFor(Option.IF_NEEDED, Routes.LEAVE_IF_NEEDED, request)
+                        : console.agent().call(Routes.LEAVE, request);
+        Membership left = outcome.get();
         if (arguments.has(Option.JSON)) {
-            console.out().println(left.jsonText());
+            console.out().println(outcome.jsonText());
+        } else if (outcome.isUnchanged()) {
+            console.out().println("This machine is not a node.");
         } else {
             if (!cutOff.isEmpty()) {
                 console.out().println("detached containers: " + cutOff);

@@ -4,9 +4,12 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import warren.control.Message;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.NodeRef;
+import warren.control.api.Outcome;
+import warren.control.api.Routes;
 
 /// `warren network create`, `list` and `remove`.
 final class NetworkCommand {
@@ -20,7 +23,7 @@ final class NetworkCommand {
                     "network",
                     "manage isolated Docker networks on all nodes",
                     List.of("create|list|remove", "[NAME]"),
-                    List.of(SUBNET, INTERNAL, Option.JSON),
+                    List.of(SUBNET, INTERNAL, Option.IF_NEEDED, Option.JSON),
                     NetworkCommand::run);
 
     private NetworkCommand() {}
@@ -39,19 +42,38 @@ final class NetworkCommand {
         if (action.equals("list") && arguments.optionalOperand(1) != null) {
             throw new UsageException("list takes no NAME");
         }
-        NetworkReport report =
-                switch (action) {
-                    case "create" -> console.client().createNetwork(request(arguments));
-                    case "list" -> console.client().networks();
-                    case "remove" -> console.client().removeNetwork(request(arguments));
-                    default -> throw new UsageException("expected create, list or remove");
-                };
-        if (arguments.has(Option.JSON)) {
-            console.out().println(report.jsonText());
-        } else if (!action.equals("remove")) {
-            print(report, console);
+        if (action.equals("list") && arguments.has(Option.IF_NEEDED)) {
+            throw new UsageException("only create and remove take --if-needed");
+        }
+        switch (action) {
+            case "create" -> { // always succeeds if the network exists with these options
+                var created = console.agent().call(Routes.CREATE_NETWORK, request(arguments));
+                print(created.get(), created, arguments, console);
+            }
+            case "list" -> {
+                NetworkReport all = console.client().networks();
+                print(all, all, arguments, console);
+            }
+            case "remove" -> remove(arguments, console);
+            default -> throw new UsageException("expected create, list or remove");
         }
         return Exit.DONE;
+    }
+
+    private static void remove(Arguments arguments, Console console)
+            throws IOException, UsageException {
+        Outcome<NetworkReport> removed =
+                IfNeeded.call(
+                        arguments,
+                        console,
+                        Routes.REMOVE_NETWORK,
+                        Routes.REMOVE_NETWORK_IF_NEEDED,
+                        request(arguments));
+        if (arguments.has(Option.JSON)) {
+            console.out().println(removed.jsonText());
+        } else if (removed.isUnchanged()) {
+            console.out().println("There is no network with that name.");
+        }
     }
 
     private static NetworkRequest request(Arguments arguments) throws UsageException {
@@ -62,7 +84,12 @@ final class NetworkCommand {
         return new NetworkRequest(name, arguments.value(SUBNET), arguments.has(INTERNAL));
     }
 
-    private static void print(NetworkReport report, Console console) {
+    private static void print(
+            NetworkReport report, Message json, Arguments arguments, Console console) {
+        if (arguments.has(Option.JSON)) {
+            console.out().println(json.jsonText());
+            return;
+        }
         Table table = new Table("NAME", "SUBNET", "INTERNAL");
         for (NetworkReport.Network network : report.networks()) {
             table.add(network.name(), network.subnet(), network.internal() ? "yes" : "no");

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param required whether the command needs it
 record Option(String name, @Nullable String value, String help, boolean required) {
     static final Option JSON = flag("--json", "print JSON");
+    static final Option IF_NEEDED = flag("--if-needed", "succeed if there is nothing to change");
     static final Option ALLOW_OVERLAP =
             flag("--allow-overlap", "accept host routes that overlap the overlay network");
     static final Option NAME = valued("--name", "NAME", "node name (default: the hostname)");

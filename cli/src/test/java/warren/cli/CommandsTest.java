@@ -181,7 +181,7 @@ final class CommandsTest {
         stdin = "  " + TOKEN + "\n";
         assertEquals(0, warren("join", "-", "--json"));
         assertTrue(agent.requests().getFirst().contains("{\"token\":\"" + TOKEN + "\""));
-        assertEquals(MEMBERSHIP + "\n", out());
+        assertEquals(MEMBERSHIP.replace("}", ",\"changed\":true}\n"), out());
     }
 
     @Test

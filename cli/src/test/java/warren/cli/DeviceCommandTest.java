@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.NewDevice;
+import warren.control.api.Outcome;
 
 final class DeviceCommandTest {
     private static final DeviceStatus DEVICE =
@@ -63,7 +64,9 @@ final class DeviceCommandTest {
                                 new DeviceRequest("laptop", "back", "k", "h:1", true, 120L)
                                         .jsonText()));
         assertTrue(err.toString(UTF_8).endsWith("warning: it is private\n"));
-        assertEquals(added.jsonText() + "\n", run(Exit.DONE, "device add laptop --json"));
+        assertEquals(
+                Outcome.changed(added).jsonText() + "\n",
+                run(Exit.DONE, "device add laptop --json"));
         assertTrue(
                 agent.requests()
                         .getLast()

@@ -93,7 +93,7 @@ public final class ControlClient {
     }
 
     public NodeRef forget(NodeRequest request) throws IOException {
-        return http.call(Routes.FORGET, request);
+        return http.call(Routes.FORGET, request).get();
     }
 
     public Trust trust() throws IOException {
@@ -115,7 +115,7 @@ public final class ControlClient {
 
     /// Returns the membership that this machine had.
     public Membership leave(LeaveRequest request) throws IOException {
-        return http.call(Routes.LEAVE, request);
+        return http.call(Routes.LEAVE, request).get();
     }
 
     public Status status() throws IOException {
@@ -172,7 +172,7 @@ public final class ControlClient {
     }
 
     public DockerNetwork docker(boolean enabled) throws IOException {
-        return http.call(enabled ? Routes.ENABLE_DOCKER : Routes.DISABLE_DOCKER);
+        return http.call(enabled ? Routes.ENABLE_DOCKER : Routes.DISABLE_DOCKER).get();
     }
 
     public NetworkReport networks() throws IOException {
@@ -180,7 +180,7 @@ public final class ControlClient {
     }
 
     public NetworkReport createNetwork(NetworkRequest request) throws IOException {
-        return http.call(Routes.CREATE_NETWORK, request);
+        return http.call(Routes.CREATE_NETWORK, request).get();
     }
 
     public NetworkReport removeNetwork(NetworkRequest request) throws IOException {
@@ -201,6 +201,6 @@ public final class ControlClient {
     }
 
     public CniSetup cni(boolean enabled) throws IOException {
-        return http.call(enabled ? Routes.ENABLE_CNI : Routes.DISABLE_CNI);
+        return http.call(enabled ? Routes.ENABLE_CNI : Routes.DISABLE_CNI).get();
     }
 }

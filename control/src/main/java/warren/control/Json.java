@@ -7,7 +7,6 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -62,11 +61,11 @@ final class Json {
     private static void writeFields(Record message, JsonGenerator out) {
         for (Field field : RecordLayout.of(message.getClass()).fields) {
             Object value = field.get(message);
-            if (field.inline) {
-                writeFields((Record) Objects.requireNonNull(value), out);
-            } else {
+            if (!field.inline) {
                 out.writeName(field.name);
                 write(value, out);
+            } else if (value != null) {
+                writeFields((Record) value, out);
             }
         }
     }
@@ -147,7 +146,7 @@ final class Json {
         if (Record.class.isAssignableFrom(plain)) {
             return record(plain, node);
         }
-        if (plain == boolean.class) {
+        if (plain == boolean.class || plain == Boolean.class) {
             return node.isBoolean() ? node.booleanValue() : null;
         }
         if (plain == int.class || plain == Integer.class) {
@@ -192,7 +191,7 @@ final class Json {
         if (type instanceof ParameterizedType) {
             return "an array";
         }
-        if (type == boolean.class) {
+        if (type == boolean.class || type == Boolean.class) {
             return "a boolean";
         }
         return ((Class<?>) type).isEnum() ? "a known word" : "a whole number";

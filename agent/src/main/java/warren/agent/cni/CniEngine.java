@@ -19,6 +19,7 @@ import warren.agent.tunnel.Launcher;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.CniSetup;
 import warren.control.api.Diagnosis;
+import warren.control.api.Outcome;
 import warren.control.api.Routes;
 
 /// Enables and disables the CNI plugin on this host, and checks its installation. Thread-safe.
@@ -100,16 +101,18 @@ public final class CniEngine implements Feature {
                 .withCommand("warren cni enable");
     }
 
-    public CniSetup enable() throws IOException {
+    private Outcome<CniSetup> enable() throws IOException {
+        boolean complete = files.isCniEnabled() && installationProblem() == null;
         files.enableCni(true);
-        return installation.install(plugin());
+        return new Outcome<>(installation.install(plugin()), !complete);
     }
 
-    public CniSetup disable() throws IOException {
+    private Outcome<CniSetup> disable() throws IOException {
         network.requireUnused();
+        boolean enabled = files.isCniEnabled();
         CniSetup removed = installation.remove();
         files.enableCni(false);
-        return removed;
+        return new Outcome<>(removed, enabled);
     }
 
     /// Call before the node leaves its cluster. Uninstalls even if containers use the network.

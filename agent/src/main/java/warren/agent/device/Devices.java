@@ -116,6 +116,12 @@ public final class Devices {
         }
     }
 
+    /// Ignores case. Fails if the file is damaged, because it may list the device.
+    public @Nullable Device find(String name) throws IOException {
+        load();
+        return byName.get(name);
+    }
+
     /// Refuses a device that [#add] would not accept.
     public void requireAddable(String name, PublicKey publicKey) throws IOException {
         load();
@@ -161,8 +167,7 @@ public final class Devices {
     /// Removes a device from memory, so that a full disk cannot keep it connected. [#refresh] saves
     /// the change.
     public Device remove(String name) throws IOException {
-        load();
-        Device device = byName.get(name);
+        Device device = find(name);
         if (device == null) {
             throw Refusal.of(
                     "this node has no device with that name",

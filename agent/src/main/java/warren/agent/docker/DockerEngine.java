@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.docker;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
@@ -13,12 +14,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import warren.agent.api.JsonServer;
 import warren.agent.attach.Attachments;
 import warren.agent.container.Container;
@@ -37,6 +39,7 @@ import warren.agent.store.NodeFiles;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.DockerNetwork;
 import warren.control.api.Diagnosis;
+import warren.control.api.Outcome;
 import warren.control.api.Placement;
 import warren.control.api.Routes;
 
@@ -110,19 +113,21 @@ public final class DockerEngine implements AutoCloseable, Feature {
     }
 
     /// Creates the networks in Docker. Idempotent.
-    public DockerNetwork enable() throws IOException {
-        withDriver(
-                () -> {
-                    networks.reconcile();
-                    files.enableDocker(true);
-                });
+    private Outcome<DockerNetwork> enable() throws IOException {
+        Outcome<DockerNetwork> outcome =
+                withDriver(
+                        () -> {
+                            networks.reconcile();
+                            files.enableDocker(true);
+                        });
         notifyWatch(DockerWatch::dockerIsActive);
-        return description();
+        return outcome;
     }
 
     /// Removes all of Warren's networks from Docker.
-    public DockerNetwork disable() throws IOException {
-        withDriver(
+    @CanIgnoreReturnValue
+    private Outcome<DockerNetwork> disable() throws IOException {
+        return withDriver(
                 () -> {
                     networks.removeAll();
                     files.enableDocker(false);
@@ -130,7 +135,6 @@ public final class DockerEngine implements AutoCloseable, Feature {
                         attachments.release(key);
                     }
                 });
-        return description();
     }
 
     /// Reconciles the networks soon, if Docker is enabled and running. Does not block.
@@ -254,8 +258,8 @@ public final class DockerEngine implements AutoCloseable, Feature {
     }
 
     /// Serves the driver during `work`, and afterwards only if Docker is enabled.
-    private void withDriver(Loop.Task work) throws IOException {
-        List<JsonNode> _ = docker.networks(NAME); // install nothing if Docker is unreachable
+    private Outcome<DockerNetwork> withDriver(Loop.Task work) throws IOException {
+        Installed before = installed(); // install nothing if Docker is unreachable
         locked(
                 () -> {
                     try {
@@ -267,6 +271,18 @@ public final class DockerEngine implements AutoCloseable, Feature {
                         }
                     }
                 });
+        return new Outcome<>(description(), !installed().equals(before));
+    }
+
+    /// What enabling and disabling can change.
+    private record Installed(boolean enabled, Set<String> networkIds) {}
+
+    private Installed installed() throws IOException {
+        return new Installed(
+                files.isDockerEnabled(),
+                docker.networks(NAME).stream()
+                        .map(network -> network.path("Id").stringValue(""))
+                        .collect(Collectors.toSet()));
     }
 
     /// Call before the node leaves its cluster.

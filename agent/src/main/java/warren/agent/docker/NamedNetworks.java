@@ -26,6 +26,7 @@ import warren.control.NetworkRequest;
 import warren.control.NodeRef;
 import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
+import warren.control.api.Outcome;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
 
@@ -56,6 +57,7 @@ public final class NamedNetworks implements Feature {
         registry.addRoute(Routes.NETWORKS, _ -> list());
         registry.addRoute(Routes.CREATE_NETWORK, this::create);
         registry.addRoute(Routes.REMOVE_NETWORK, this::remove);
+        registry.addRoute(Routes.REMOVE_NETWORK_IF_NEEDED, this::removeIfNeeded);
         registry.addFindings(Check.CONTAINERS, this::problems);
     }
 
@@ -65,11 +67,12 @@ public final class NamedNetworks implements Feature {
 
     /// Idempotent. If Docker is enabled on this node, the network exists in Docker when this method
     /// returns.
-    private synchronized NetworkReport create(NetworkRequest request) throws IOException {
+    private synchronized Outcome<NetworkReport> create(NetworkRequest request) throws IOException {
         String name = validName(request);
         SubnetUsage usage = usage();
         int requested = usage.requested(request);
-        if (!(usage.table().get(name) instanceof Definition existing)) {
+        NetworkEntry before = usage.table().get(name);
+        if (!(before instanceof Definition existing)) {
             refuseOtherCase(name);
             replica.define(name, usage.choose(request), request.internal());
         } else if (existing.internal() != request.internal()
@@ -88,7 +91,7 @@ public final class NamedNetworks implements Feature {
             throw Refusal.of(
                     "network " + name + " is defined, but not usable on this node", problem);
         }
-        return report(List.of(created));
+        return new Outcome<>(report(List.of(created)), !(before instanceof Definition));
     }
 
     /// DNS ignores case, so `NAME.NETWORK` would be ambiguous.
@@ -100,6 +103,14 @@ public final class NamedNetworks implements Feature {
                         "choose another name");
             }
         }
+    }
+
+    private synchronized Outcome<NetworkReport> removeIfNeeded(NetworkRequest request)
+            throws IOException {
+        String name = validName(request);
+        return usage().table().get(name) instanceof Definition
+                ? Outcome.changed(remove(request))
+                : Outcome.unchanged(report(List.of()));
     }
 
     private synchronized NetworkReport remove(NetworkRequest request) throws IOException {

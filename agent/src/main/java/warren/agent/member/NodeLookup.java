@@ -28,6 +28,11 @@ public final class NodeLookup {
 
     /// Tolerates quotes, the DNS domain and case, but an exact match wins.
     public static Member find(String wanted, MembersView view) throws RefusedException {
+        return required(wanted, matchAnySpelling(wanted, view));
+    }
+
+    private static @Nullable Member matchAnySpelling(String wanted, MembersView view)
+            throws RefusedException {
         for (String spelling : NameText.spellings(wanted)) {
             Member found = match(spelling, view, String::equals);
             if (found == null) {
@@ -37,7 +42,7 @@ public final class NodeLookup {
                 return found;
             }
         }
-        throw unknown(wanted);
+        return null;
     }
 
     /// Finds a member from before a migration, but only by its full ID, which `status` prints: a
@@ -65,21 +70,27 @@ public final class NodeLookup {
 
     /// Like [#find], but repeating the eviction of `Web` must not remove `web`.
     public static Member findToRemove(String wanted, GossipLoop gossip) throws RefusedException {
+        return required(wanted, matchToRemove(wanted, gossip));
+    }
+
+    private static @Nullable Member matchToRemove(String wanted, GossipLoop gossip)
+            throws RefusedException {
         boolean evicted =
                 gossip.keyring().evictions().stream().anyMatch(it -> it.name().equals(wanted));
-        return evicted ? findExactly(wanted, gossip.view()) : find(wanted, gossip.view());
+        return evicted
+                ? match(wanted, gossip.view(), String::equals)
+                : matchAnySpelling(wanted, gossip.view());
     }
 
     public static Member findExactly(String wanted, MembersView view) throws RefusedException {
-        Member found = match(wanted, view, String::equals);
-        if (found == null) {
-            throw unknown(wanted);
-        }
-        return found;
+        return required(wanted, match(wanted, view, String::equals));
     }
 
-    private static RefusedException unknown(String wanted) {
-        return Refusal.of("no node named " + wanted, "see `warren peers`");
+    public static Member required(String wanted, @Nullable Member found) throws RefusedException {
+        if (found == null) {
+            throw Refusal.of("no node named " + wanted, "see `warren peers`");
+        }
+        return found;
     }
 
     public static boolean isLocal(
@@ -132,7 +143,10 @@ public final class NodeLookup {
     }
 
     /// Like [#findToRemove], but a dead ephemeral node wins over live nodes of the same name.
-    public static Member findToForget(String wanted, GossipLoop gossip) throws RefusedException {
+    ///
+    /// @return null if no node matches
+    public static @Nullable Member matchToForget(String wanted, GossipLoop gossip)
+            throws RefusedException {
         List<Member> dead =
                 gossip.view().members().stream()
                         .filter(
@@ -142,7 +156,7 @@ public final class NodeLookup {
                         .toList();
         return dead.size() == 1 && dead.getFirst().record().isEphemeral()
                 ? dead.getFirst()
-                : findToRemove(wanted, gossip);
+                : matchToRemove(wanted, gossip);
     }
 
     private static RefusedException ambiguous(

@@ -29,7 +29,6 @@ import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
-import warren.agent.store.NodeSettings;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
 import warren.control.InitRequest;
@@ -42,7 +41,7 @@ import warren.control.Status;
 import warren.control.api.BuildInfo;
 import warren.control.api.Diagnosis;
 import warren.control.api.DoctorDetail;
-import warren.control.api.EphemeralJoinRequest;
+import warren.control.api.JoinOptions;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Route;
 import warren.control.api.Routes;
@@ -57,8 +56,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// How often the `state` loop checks the state directory, and retries a node that cannot run.
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(3);
 
-    /// The response to `leave` if the node's state could not be read.
-    private static final Membership NO_MEMBERSHIP = new Membership("", "", "", "", "");
+    /// The response to `leave` if there was no node, or its state could not be read.
+    static final Membership NO_MEMBERSHIP = new Membership("", "", "", "", "");
 
     private final Host host;
     private final AgentConfig config;
@@ -107,10 +106,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         this.resources = new HostResources(host, config, files);
         this.metricsListener = new MetricsListener(config.services().metrics(), this::metrics);
         this.stateLoop = host.loop("state", this::checkState);
-        routes.add(Routes.INIT, this::init);
-        routes.add(Routes.JOIN, this::join);
-        routes.add(Routes.JOIN_EPHEMERAL, this::joinAsEphemeral);
-        routes.add(Routes.LEAVE, this::leave);
+        new MembershipRoutes(this).addTo(routes);
         routes.add(Routes.VERSION, _ -> BuildInfo.current());
         routes.add(Routes.CONFIG, _ -> settings.report());
         routes.add(Routes.STATUS, _ -> status());
@@ -241,30 +237,15 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     Membership join(JoinRequest request) throws IOException {
-        return join(request, null);
+        return new MembershipRoutes(this).join(new JoinOptions(request, null), false).get();
     }
 
-    private Membership joinAsEphemeral(EphemeralJoinRequest request) throws IOException {
-        Duration forgetAfter;
-        try {
-            forgetAfter = NodeSettings.timeout(request.forgetAfterSeconds());
-        } catch (IllegalArgumentException e) {
-            throw Refusal.of(String.valueOf(e.getMessage()), null);
-        }
-        return join(request.join(), forgetAfter);
-    }
-
-    /// @param forgetAfter null for a permanent node
-    private Membership join(JoinRequest request, @Nullable Duration forgetAfter)
-            throws IOException {
-        JoinedNode present = joined;
-        if (present != null && present.components().repeatedJoin.run(request, forgetAfter)) {
-            return present.membership().withAlreadyMember();
-        }
+    /// Like [#createNode], but `status` reports a failure.
+    Membership joinWith(Creation join) throws IOException {
         return createNode(
                 maker -> {
                     try {
-                        return maker.joining(request, forgetAfter);
+                        return join.make(maker);
                     } catch (IOException e) {
                         joinFailure = JoinCause.lastJoin(Refusal.detail(e));
                         throw e;
@@ -272,11 +253,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 });
     }
 
-    private interface Creation {
+    interface Creation {
         NodeMaker.NewNode make(NodeMaker maker) throws IOException;
     }
 
-    private Membership createNode(Creation creation) throws IOException {
+    Membership createNode(Creation creation) throws IOException {
         if (!requestLock.tryLock()) {
             throw new RefusedException(
                     new Problem("another init or join is in progress", "wait for it", true));
@@ -347,6 +328,19 @@ public final class Daemon implements AgentApi, AutoCloseable {
     public <Q, R> R call(Route<Q, R> route, Q request) throws IOException {
         return (routes.has(route) ? routes : running().components().registry.routes())
                 .call(route, request);
+    }
+
+    /// Null unless a node runs.
+    @Nullable JoinedNode node() {
+        return joined;
+    }
+
+    /// Whether this machine has a node or the remains of one, or is just getting one.
+    boolean hasNode() {
+        return requestLock.isLocked()
+                || joined != null
+                || startProblem != null
+                || stateProblem != null;
     }
 
     /// @throws RefusedException if this machine is not a node, or its node cannot run

@@ -19,8 +19,11 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.store.PendingPeer;
 import warren.control.NodeRef;
+import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.api.ForgetRequest;
+import warren.control.api.NodeList;
+import warren.control.api.Outcome;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Routes;
 
@@ -28,9 +31,9 @@ import warren.control.api.Routes;
 record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
     @Override
     public void register(Registry registry) {
-        registry.addRoute(
-                Routes.FORGET, request -> forgetNamed(List.of(request.node())).getFirst());
-        registry.addRoute(Routes.FORGET_MANY, this::forgetMany);
+        registry.addRoute(Routes.FORGET, this::forgetOne);
+        registry.addRoute(Routes.FORGET_MANY, request -> forgetMany(request, false));
+        registry.addRoute(Routes.FORGET_IF_NEEDED, this::forgetIfNeeded);
         registry.addRoute(Routes.FORGOTTEN_NODES, _ -> forgottenNodes());
     }
 
@@ -41,7 +44,18 @@ record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
                 .toList();
     }
 
-    private List<NodeRef> forgetMany(ForgetRequest request) throws IOException {
+    private Outcome<NodeRef> forgetOne(NodeRequest request) throws IOException {
+        List<NodeRef> before = forgottenNodes();
+        NodeRef node = forgetNamed(List.of(request.node()), false).getFirst();
+        return new Outcome<>(node, !before.contains(node));
+    }
+
+    private Outcome<NodeList> forgetIfNeeded(ForgetRequest request) throws IOException {
+        List<NodeRef> forgotten = forgetMany(request, true);
+        return new Outcome<>(new NodeList(forgotten), !forgotten.isEmpty());
+    }
+
+    private List<NodeRef> forgetMany(ForgetRequest request, boolean skipGone) throws IOException {
         Long seconds = request.deadForSeconds();
         if (request.nodes().isEmpty() == (seconds == null)) {
             throw Refusal.of("give either nodes or deadForSeconds", null);
@@ -49,11 +63,13 @@ record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
         if (seconds != null && seconds < 1) {
             throw Refusal.of("deadForSeconds must be at least 1", null);
         }
-        return seconds == null ? forgetNamed(request.nodes()) : forget(deadFor(seconds));
+        return seconds == null ? forgetNamed(request.nodes(), skipGone) : forget(deadFor(seconds));
     }
 
     /// Forgets no node unless all the names are those of dead nodes.
-    private List<NodeRef> forgetNamed(List<String> names) throws IOException {
+    ///
+    /// @param skipGone whether to skip the nodes that are unknown, have left or are forgotten
+    private List<NodeRef> forgetNamed(List<String> names, boolean skipGone) throws IOException {
         Map<NodeId, String> dead = new LinkedHashMap<>();
         for (String name : names) {
             PendingPeer pending = NodeLookup.findPending(name, core.gossip());
@@ -61,14 +77,18 @@ record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
                 dead.put(pending.id(), pending.name());
                 continue;
             }
-            Member member = NodeLookup.findToForget(name, core.gossip());
+            Member found = NodeLookup.matchToForget(name, core.gossip());
+            if (skipGone && (found == null || !found.state().isListed())) {
+                continue;
+            }
+            Member member = NodeLookup.required(name, found);
             if (!member.state().hasDied()) {
                 throw notDead(member);
             }
             dead.put(member.id(), member.record().name());
         }
         List<NodeRef> forgotten = forget(dead);
-        if (forgotten.isEmpty()) {
+        if (forgotten.isEmpty() && !dead.isEmpty()) {
             throw Refusal.of(
                     String.join(", ", dead.values())
                             + " answered just now, and only dead nodes can be forgotten",

@@ -114,7 +114,7 @@ final class NodeComponents {
                         id -> core.map().get().presence(id) == Presence.AGENTLESS,
                         services.secretRotation().orElse(null));
         BooleanSupplier overlap = () -> services.allowOverlap() || files.isOverlapAllowed();
-        repeatedJoin = new RepeatedJoin(core, reconciler, overlap);
+        repeatedJoin = new RepeatedJoin(core, reconciler, new SameSettings(core, overlap));
         routes = new RouteHealth(host, cluster, overlap);
         report = new StatusReport(core, dataPlane.paths, secretRotator, reconciler::observePeers);
         var checks = new HostChecks(core, registry, dataPlane.webSockets::entryFailures);

@@ -258,7 +258,7 @@ final class NodeMaker {
         }
     }
 
-    private static OverlayNetwork network(String text) throws RefusedException {
+    static OverlayNetwork network(String text) throws RefusedException {
         try {
             return OverlayNetwork.parse(text);
         } catch (IllegalArgumentException e) {

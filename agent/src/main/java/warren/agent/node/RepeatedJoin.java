@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.feature.NodeCore;
 import warren.agent.invitation.Redeemer;
@@ -17,7 +16,6 @@ import warren.agent.join.JoinDialer;
 import warren.agent.join.Rejoiner;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
-import warren.agent.map.EndpointInput;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.store.NodeSettings;
 import warren.agent.websocket.EntryDialing;
@@ -30,14 +28,12 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.JoinRequest;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
-import warren.control.api.Remedy;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 
 /// `warren join` on a member of that cluster. Reconnects it at the addresses of the invitation or
 /// token, with the node's own secrets, so an invitation is not used up. Blocks the calling thread.
-record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overlapAllowed) {
+record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings) {
     /// @param issuer null for a token
     private record Target(
             ClusterId cluster,
@@ -45,31 +41,48 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overla
             @Nullable WebSocketUrl entryPoint,
             @Nullable NodeId issuer) {}
 
-    /// Returns false if the request is for another cluster, or is a token that leads to no missing
-    /// peer.
+    /// Returns false if the request is for another cluster. Unless `ifNeeded`, it also does for a
+    /// token that leads to no missing peer.
     ///
     /// @param forgetAfter null without `--ephemeral`
-    boolean run(JoinRequest request, @Nullable Duration forgetAfter) throws IOException {
+    boolean run(JoinRequest request, @Nullable Duration forgetAfter, boolean ifNeeded)
+            throws IOException {
         Target target = target(request.token());
         if (!target.cluster().equals(core.cluster().id())) {
             return false;
         }
-        requireSameTimeout(forgetAfter);
+        settings.requireTimeout(forgetAfter);
         var proxies = EntryDialing.proxies(core.config());
         JoinSeeds seeds =
                 JoinSeeds.of(request.via(), target.seeds(), target.entryPoint(), proxies)
                         .without(Rejoiner.addresses(core.gossip().view().own()));
         NodeId issuer = target.issuer();
-        if (issuer == null) {
+        if (issuer != null) {
+            withInvitation(request, seeds, issuer);
+        } else if (ifNeeded) {
+            confirm(request, seeds);
+        } else {
             return withToken(request, seeds);
         }
-        withInvitation(request, seeds, issuer);
         return true;
+    }
+
+    /// Succeeds on any member with these settings. Tries the seeds only if no peer is alive.
+    private void confirm(JoinRequest request, JoinSeeds seeds) throws IOException {
+        settings.require(request);
+        if (alivePeers().isEmpty() && !seeds.addresses().isEmpty()) {
+            try {
+                connect(seeds, null);
+            } catch (JoinDialer.NotJoinedException _) {
+                // The node is still a member, and the command reports that it reaches no peer.
+            }
+        }
+        core.rejoiner().requireMember();
     }
 
     private void withInvitation(JoinRequest request, JoinSeeds seeds, NodeId issuer)
             throws IOException {
-        requireSameSettings(request);
+        settings.require(request);
         boolean connected =
                 issuer.equals(core.gossip().view().own().id()) || alivePeers().contains(issuer);
         if (!seeds.addresses().isEmpty() && (request.via() != null || !connected)) {
@@ -83,7 +96,7 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overla
         if (seeds.addresses().isEmpty() || (request.via() == null && !isAnyPeerMissing())) {
             return false;
         }
-        requireSameSettings(request);
+        settings.require(request);
         Set<NodeId> connected = alivePeers();
         NodeId responder = reconnect(seeds, null);
         core.rejoiner().requireMember();
@@ -113,53 +126,11 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overla
                 .anyMatch(it -> it.state() != MemberState.ALIVE);
     }
 
-    /// These options take effect only on a new node, so they must match what this one has.
-    private void requireSameSettings(JoinRequest request) throws RefusedException {
-        NodeSettings saved = core.settings().current();
-        if (request.name() != null && !request.name().equals(saved.name())) {
-            throw refused(
-                    "as " + saved.name() + ", and a node cannot be renamed",
-                    "omit --name",
-                    "to use another name, run `warren leave` and join again");
-        }
-        List<HostPort> endpoints =
-                EndpointInput.parse(request.endpoints(), core.config().tunnelPort());
-        if (!endpoints.isEmpty() && !Set.copyOf(endpoints).equals(Set.copyOf(saved.endpoints()))) {
-            throw refused(
-                    "with other endpoints",
-                    "omit --endpoint, and change them with `warren endpoint --set`");
-        }
-        if (request.allowOverlap() && !overlapAllowed.getAsBoolean()) {
-            throw refused(
-                    "without --allow-overlap",
-                    "omit it, set `allow-overlap = on` in agent.conf and restart the agent");
-        }
-    }
-
-    private void requireSameTimeout(@Nullable Duration forgetAfter) throws RefusedException {
-        Duration saved = core.settings().current().forgetAfter();
-        if (forgetAfter != null && !forgetAfter.equals(saved)) {
-            throw refused(
-                    saved == null
-                            ? "as a permanent node"
-                            : "with --forget-after " + saved.toSeconds() + "s",
-                    "omit --ephemeral and --forget-after",
-                    "to change them, run `warren leave` and join again");
-        }
-    }
-
-    private static RefusedException refused(String how, String... fixes) {
-        List<Remedy> remedies = Stream.of(fixes).map(Remedy::of).toList();
-        return RefusalDetail.of("this node has already joined " + how, List.of(), remedies, false)
-                .exception();
-    }
-
     /// Returns the member that answered; null if none did and that is no error.
     private @Nullable NodeId reconnect(JoinSeeds seeds, @Nullable NodeId issuer)
             throws IOException {
-        JoinDialer.Welcome welcome;
         try {
-            welcome = core.rejoiner().joinAt(seeds.addresses(), issuer);
+            return connect(seeds, issuer);
         } catch (JoinDialer.NotJoinedException e) {
             core.rejoiner().requireMember();
             if (issuer != null && isKnown(seeds)) {
@@ -169,6 +140,11 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, BooleanSupplier overla
                     .withContext("cannot reconnect: ")
                     .exception();
         }
+    }
+
+    @CanIgnoreReturnValue
+    private NodeId connect(JoinSeeds seeds, @Nullable NodeId issuer) throws IOException {
+        JoinDialer.Welcome welcome = core.rejoiner().joinAt(seeds.addresses(), issuer);
         reconciler.run(() -> saveSeeds(seeds.tcp()));
         reconciler.awaitTunnel(welcome.joined().responder());
         return welcome.joined().responder().id();

@@ -40,6 +40,7 @@ import warren.control.Status;
 import warren.control.Token;
 import warren.control.api.ContainerDetail;
 import warren.control.api.Diagnosis;
+import warren.control.api.Outcome;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Route;
 import warren.control.api.Routes;
@@ -84,12 +85,16 @@ class HttpApiTest {
                                 .map(it -> new ContainerDetail(it, "ready", false))
                                 .toList());
         assertEquals(containers, client.containers());
-        node.routes.add(Routes.ENABLE_DOCKER, _ -> new DockerNetwork("enabled", ""));
-        node.routes.add(Routes.DISABLE_DOCKER, _ -> new DockerNetwork("disabled", ""));
+        node.routes.add(
+                Routes.ENABLE_DOCKER, _ -> Outcome.changed(new DockerNetwork("enabled", "")));
+        node.routes.add(
+                Routes.DISABLE_DOCKER, _ -> Outcome.changed(new DockerNetwork("disabled", "")));
         assertEquals("enabled", client.docker(true).name());
         assertEquals("disabled", client.docker(false).name());
-        node.routes.add(Routes.ENABLE_CNI, _ -> new CniSetup("enabled", "f", List.of()));
-        node.routes.add(Routes.DISABLE_CNI, _ -> new CniSetup("disabled", "f", List.of()));
+        node.routes.add(
+                Routes.ENABLE_CNI, _ -> Outcome.changed(new CniSetup("enabled", "f", List.of())));
+        node.routes.add(
+                Routes.DISABLE_CNI, _ -> Outcome.changed(new CniSetup("disabled", "f", List.of())));
         assertEquals("enabled", client.cni(true).name());
         assertEquals("disabled", client.cni(false).name());
     }

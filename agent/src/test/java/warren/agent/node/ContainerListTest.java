@@ -36,6 +36,7 @@ class ContainerListTest {
             String subnet =
                     a.daemon()
                             .call(Routes.CREATE_NETWORK, new NetworkRequest("shop", null, false))
+                            .get()
                             .networks()
                             .getFirst()
                             .subnet();

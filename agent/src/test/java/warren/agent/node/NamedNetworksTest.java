@@ -62,13 +62,14 @@ final class NamedNetworksTest {
     @Test
     void reachesLaterMembersAndSurvivesARestartWithoutPeers() throws IOException {
         NetworkReport created =
-                on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("back", SUBNET, true));
+                on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("back", SUBNET, true)).get();
         Agents.Agent c = agents.join("c", b);
         assertRefused(
                 "other options",
                 () -> on(c).call(Routes.CREATE_NETWORK, new NetworkRequest("back")));
         assertEquals(
-                created, on(c).call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, true)));
+                created,
+                on(c).call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, true)).get());
         agents.divide();
         b.restart();
         assertEquals(created, on(b).call(Routes.NETWORKS));
@@ -137,6 +138,7 @@ final class NamedNetworksTest {
             assertTrue(
                     used.add(
                             on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("n" + i))
+                                    .get()
                                     .networks()
                                     .getFirst()
                                     .subnet()));

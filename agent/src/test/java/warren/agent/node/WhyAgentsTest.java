@@ -208,7 +208,7 @@ class WhyAgentsTest {
     private String subnet(String name) throws IOException {
         var created = a.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest(name));
         pass(5);
-        return created.networks().getFirst().subnet().replaceFirst("0/.*", "");
+        return created.get().networks().getFirst().subnet().replaceFirst("0/.*", "");
     }
 
     /// Attaches one container to several networks, as Docker does.

@@ -30,6 +30,10 @@ public record Route<Q, R>(
             return new Body<>(json -> Message.read(type, json), message -> message.json());
         }
 
+        static <T extends Message> Body<Outcome<T>> outcome(Class<T> type) {
+            return new Body<>(json -> Outcome.read(type, json), outcome -> outcome.json());
+        }
+
         static <T extends Message> Body<List<T>> array(Class<T> type) {
             return new Body<>(
                     json -> Message.readList(type, json), messages -> Message.json(messages));

@@ -4,6 +4,7 @@ package warren.control.api;
 import static warren.control.api.Route.Body.NONE;
 import static warren.control.api.Route.Body.array;
 import static warren.control.api.Route.Body.object;
+import static warren.control.api.Route.Body.outcome;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import warren.control.LaggingNode;
 import warren.control.LeaveRequest;
 import warren.control.MatrixRequest;
 import warren.control.Membership;
+import warren.control.Message;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.NewDevice;
@@ -79,8 +81,8 @@ public final class Routes {
                     object(EphemeralJoinRequest.class),
                     object(Membership.class),
                     JOIN_TIMEOUT);
-    public static final Route<LeaveRequest, Membership> LEAVE =
-            post("/v1/leave", object(LeaveRequest.class), object(Membership.class), LEAVE_TIMEOUT);
+    public static final Route<LeaveRequest, Outcome<Membership>> LEAVE =
+            post("/v1/leave", object(LeaveRequest.class), outcome(Membership.class), LEAVE_TIMEOUT);
 
     public static final Route<Empty, Token> TOKEN = get("/v1/token", object(Token.class), QUICK);
     public static final Route<Empty, List<InvitationStatus>> INVITATIONS =
@@ -112,8 +114,8 @@ public final class Routes {
                     object(NodeRequest.class),
                     object(NodeRef.class),
                     CHANGE_TIMEOUT);
-    public static final Route<NodeRequest, NodeRef> FORGET =
-            post("/v1/forget", object(NodeRequest.class), object(NodeRef.class), CHANGE_TIMEOUT);
+    public static final Route<NodeRequest, Outcome<NodeRef>> FORGET =
+            post("/v1/forget", object(NodeRequest.class), outcome(NodeRef.class), CHANGE_TIMEOUT);
 
     public static final Route<Empty, List<NodeRef>> FORGOTTEN_NODES =
             get("/v1/forgotten", array(NodeRef.class), QUICK);
@@ -189,22 +191,22 @@ public final class Routes {
     public static final Route<Empty, List<ContainerRule>> RULES =
             get("/v1/rules", array(ContainerRule.class), CHANGE_TIMEOUT);
 
-    public static final Route<Empty, DockerNetwork> ENABLE_DOCKER =
-            post("/v1/docker/enable", NONE, object(DockerNetwork.class), CHANGE_TIMEOUT);
-    public static final Route<Empty, DockerNetwork> DISABLE_DOCKER =
-            post("/v1/docker/disable", NONE, object(DockerNetwork.class), CHANGE_TIMEOUT);
-    public static final Route<Empty, CniSetup> ENABLE_CNI =
-            post("/v1/cni/enable", NONE, object(CniSetup.class), CHANGE_TIMEOUT);
-    public static final Route<Empty, CniSetup> DISABLE_CNI =
-            post("/v1/cni/disable", NONE, object(CniSetup.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, Outcome<DockerNetwork>> ENABLE_DOCKER =
+            post("/v1/docker/enable", NONE, outcome(DockerNetwork.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, Outcome<DockerNetwork>> DISABLE_DOCKER =
+            post("/v1/docker/disable", NONE, outcome(DockerNetwork.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, Outcome<CniSetup>> ENABLE_CNI =
+            post("/v1/cni/enable", NONE, outcome(CniSetup.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, Outcome<CniSetup>> DISABLE_CNI =
+            post("/v1/cni/disable", NONE, outcome(CniSetup.class), CHANGE_TIMEOUT);
 
     public static final Route<Empty, NetworkReport> NETWORKS =
             get("/v1/networks", object(NetworkReport.class), QUICK);
-    public static final Route<NetworkRequest, NetworkReport> CREATE_NETWORK =
+    public static final Route<NetworkRequest, Outcome<NetworkReport>> CREATE_NETWORK =
             post(
                     "/v1/networks/create",
                     object(NetworkRequest.class),
-                    object(NetworkReport.class),
+                    outcome(NetworkReport.class),
                     CHANGE_TIMEOUT);
     public static final Route<NetworkRequest, NetworkReport> REMOVE_NETWORK =
             post(
@@ -228,6 +230,24 @@ public final class Routes {
                     object(DeviceStatus.class),
                     CHANGE_TIMEOUT);
 
+    // These succeed if the wanted state already holds. They are separate routes, because an older
+    // agent would ignore a new field in the request.
+
+    public static final Route<InitRequest, Outcome<Membership>> INIT_IF_NEEDED =
+            ifNeeded(INIT, INIT.request(), Membership.class);
+    public static final Route<JoinOptions, Outcome<Membership>> JOIN_IF_NEEDED =
+            ifNeeded(JOIN, object(JoinOptions.class), Membership.class);
+    public static final Route<LeaveRequest, Outcome<Membership>> LEAVE_IF_NEEDED =
+            ifNeeded(LEAVE, LEAVE.request(), Membership.class);
+    public static final Route<ForgetRequest, Outcome<NodeList>> FORGET_IF_NEEDED =
+            ifNeeded(FORGET, FORGET_MANY.request(), NodeList.class);
+    public static final Route<NetworkRequest, Outcome<NetworkReport>> REMOVE_NETWORK_IF_NEEDED =
+            ifNeeded(REMOVE_NETWORK, REMOVE_NETWORK.request(), NetworkReport.class);
+    public static final Route<DeviceRequest, Outcome<NewDevice>> ADD_DEVICE_IF_NEEDED =
+            ifNeeded(ADD_DEVICE, ADD_DEVICE.request(), NewDevice.class);
+    public static final Route<DeviceRef, Outcome<DeviceStatus>> REMOVE_DEVICE_IF_NEEDED =
+            ifNeeded(REMOVE_DEVICE, REMOVE_DEVICE.request(), DeviceStatus.class);
+
     private Routes() {}
 
     public static List<Route<?, ?>> all() {
@@ -241,6 +261,11 @@ public final class Routes {
     private static <Q, R> Route<Q, R> post(
             String path, Body<Q> request, Body<R> response, Duration timeout) {
         return declare(new Route<>("POST", path, request, response, timeout));
+    }
+
+    private static <Q, R extends Message> Route<Q, Outcome<R>> ifNeeded(
+            Route<?, ?> strict, Body<Q> request, Class<R> result) {
+        return post(strict.path() + "/if-needed", request, outcome(result), strict.timeout());
     }
 
     private static <Q, R> Route<Q, R> declare(Route<Q, R> route) {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.NewDevice;
 import warren.control.api.Diagnosis;
+import warren.control.api.Outcome;
 import warren.control.api.Routes;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
@@ -95,6 +97,8 @@ public record DeviceFeature(
         registry.addRoute(Routes.DEVICES, _ -> list());
         registry.addRoute(Routes.ADD_DEVICE, this::add);
         registry.addRoute(Routes.REMOVE_DEVICE, this::remove);
+        registry.addRoute(Routes.ADD_DEVICE_IF_NEEDED, this::addIfNeeded);
+        registry.addRoute(Routes.REMOVE_DEVICE_IF_NEEDED, this::removeIfNeeded);
         registry.addFindings(Check.CONTAINERS, gateway::problems);
         registry.addMetrics(this::addMetrics);
     }
@@ -128,25 +132,62 @@ public record DeviceFeature(
             ContainerNetwork network = DeviceRequests.network(request.network(), core);
             requireRoom(name, key, network);
 
-            PublicKey gatewayKey =
-                    reconciler.call(() -> new X25519().publicKey(gateway.devices.key()));
+            PublicKey gatewayKey = gatewayKey();
             Device device = admit(name, key, network, ttl);
-            var file =
-                    new WgQuickFile(
-                            device,
-                            given == null ? generated : null,
-                            network.prefix(),
-                            request.noDns() ? null : Names.DOMAIN,
-                            gatewayKey,
-                            endpoint.address());
-            List<String> warnings = new ArrayList<>(endpoint.warnings());
-            if (!request.noDns()) {
-                dnsProblems().map(Diagnosis::line).forEach(warnings::add);
-            }
-            return new NewDevice(status(device), file.text(), warnings);
+            return describe(
+                    device,
+                    given == null ? generated : null,
+                    network,
+                    gatewayKey,
+                    endpoint,
+                    request);
         } finally {
             generated.destroy();
         }
+    }
+
+    /// A device that exists keeps its expiry, and gets its file again.
+    private synchronized Outcome<NewDevice> addIfNeeded(DeviceRequest request) throws IOException {
+        Device existing = find(DeviceRequests.name(request));
+        if (existing == null) {
+            return Outcome.changed(add(request));
+        }
+        core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+        ContainerNetwork network = DeviceRequests.network(request.network(), core);
+        DeviceRequests.requireSame(request, network, existing);
+        GatewayEndpoint endpoint = GatewayEndpoint.of(request.endpoint(), core);
+        return Outcome.unchanged(
+                describe(existing, null, network, gatewayKey(), endpoint, request));
+    }
+
+    private @Nullable Device find(String name) throws IOException {
+        return reconciler.call(() -> Optional.ofNullable(gateway.devices.find(name))).orElse(null);
+    }
+
+    private PublicKey gatewayKey() throws IOException {
+        return reconciler.call(() -> new X25519().publicKey(gateway.devices.key()));
+    }
+
+    private NewDevice describe(
+            Device device,
+            @Nullable PrivateKey generated,
+            ContainerNetwork network,
+            PublicKey gatewayKey,
+            GatewayEndpoint endpoint,
+            DeviceRequest request) {
+        var file =
+                new WgQuickFile(
+                        device,
+                        generated,
+                        network.prefix(),
+                        request.noDns() ? null : Names.DOMAIN,
+                        gatewayKey,
+                        endpoint.address());
+        List<String> warnings = new ArrayList<>(endpoint.warnings());
+        if (!request.noDns()) {
+            dnsProblems().map(Diagnosis::line).forEach(warnings::add);
+        }
+        return new NewDevice(status(device), file.text(), warnings);
     }
 
     private Stream<Diagnosis> dnsProblems() {
@@ -260,11 +301,24 @@ public record DeviceFeature(
     /// The device has no access when this returns.
     private synchronized DeviceStatus remove(DeviceRef request) throws IOException {
         DeviceStatus removed = disconnect(request.name());
+        requireRemovalsDone();
+        return removed;
+    }
+
+    private synchronized Outcome<DeviceStatus> removeIfNeeded(DeviceRef request)
+            throws IOException {
+        if (find(request.name()) != null) {
+            return Outcome.changed(remove(request));
+        }
+        requireRemovalsDone(); // an earlier attempt may have failed halfway
+        return Outcome.unchanged(null);
+    }
+
+    private void requireRemovalsDone() throws IOException {
         Diagnosis problem = gateway.removalProblem();
         if (problem != null) {
             throw new IOException(problem.line());
         }
-        return removed;
     }
 
     /// Removes a device and runs a full pass, even if the caller stops waiting.

@@ -62,6 +62,27 @@ final class DeviceRequests {
         return seconds == null ? null : Duration.ofSeconds(seconds);
     }
 
+    /// Refuses a repeated request unless it describes the existing device.
+    static void requireSame(DeviceRequest request, ContainerNetwork network, Device existing)
+            throws RefusedException {
+        String given = request.publicKey();
+        String difference;
+        if (given == null) {
+            difference = ", whose file cannot be shown again without --public-key";
+        } else if (!publicKey(given).equals(existing.publicKey())) {
+            difference = " with another key";
+        } else if (!network.isUsable(existing.address())) {
+            difference = " on network " + existing.network();
+        } else if ((ttl(request) == null) != (existing.expires() == null)) {
+            difference = existing.expires() == null ? " without --ttl" : " with --ttl";
+        } else {
+            return;
+        }
+        throw Refusal.of(
+                "this node already has a device named " + existing.name() + difference,
+                "choose another name, or run `warren device remove " + existing.name() + "`");
+    }
+
     /// The time at which a device expires, rounded up to a whole second.
     static Instant expiry(Instant now, Duration ttl) {
         return now.plus(ttl).plusSeconds(1).minusNanos(1).truncatedTo(ChronoUnit.SECONDS);

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import warren.agent.api.RouteTable;
+import warren.agent.problem.Refusal;
+import warren.agent.store.NodeSettings;
+import warren.control.InitRequest;
+import warren.control.LeaveRequest;
+import warren.control.Membership;
+import warren.control.RefusedException;
+import warren.control.api.JoinOptions;
+import warren.control.api.Outcome;
+import warren.control.api.Routes;
+
+/// The variants of `init`, `join` and `leave`. Decides whether a request repeats an earlier one, or
+/// makes the [Daemon] create or remove the node. Thread-safe.
+record MembershipRoutes(Daemon daemon) {
+    void addTo(RouteTable routes) {
+        routes.add(Routes.INIT, daemon::init);
+        routes.add(Routes.INIT_IF_NEEDED, this::initIfNeeded);
+        routes.add(Routes.JOIN, daemon::join);
+        routes.add(
+                Routes.JOIN_EPHEMERAL,
+                request ->
+                        join(new JoinOptions(request.join(), request.forgetAfterSeconds()), false)
+                                .get());
+        routes.add(Routes.JOIN_IF_NEEDED, request -> join(request, true));
+        routes.add(Routes.LEAVE, this::leave);
+        routes.add(
+                Routes.LEAVE_IF_NEEDED,
+                request ->
+                        daemon.hasNode() || request.force()
+                                ? leave(request)
+                                : Outcome.unchanged(Daemon.NO_MEMBERSHIP));
+    }
+
+    private Outcome<Membership> initIfNeeded(InitRequest request) throws IOException {
+        JoinedNode node = daemon.node();
+        return node == null ? Outcome.changed(daemon.init(request)) : confirm(node, request);
+    }
+
+    private static Outcome<Membership> confirm(JoinedNode node, InitRequest request)
+            throws RefusedException {
+        node.components().repeatedJoin.settings().require(request);
+        node.components().core.rejoiner().requireMember();
+        return alreadyMember(node);
+    }
+
+    Outcome<Membership> join(JoinOptions request, boolean ifNeeded) throws IOException {
+        Duration forgetAfter = timeout(request);
+        JoinedNode node = daemon.node();
+        if (node != null
+                && node.components().repeatedJoin.run(request.join(), forgetAfter, ifNeeded)) {
+            return alreadyMember(node);
+        }
+        return Outcome.changed(
+                daemon.joinWith(maker -> maker.joining(request.join(), forgetAfter)));
+    }
+
+    /// Null for a permanent node.
+    private static @Nullable Duration timeout(JoinOptions request) throws RefusedException {
+        Long seconds = request.forgetAfterSeconds();
+        try {
+            return seconds == null ? null : NodeSettings.timeout(seconds);
+        } catch (IllegalArgumentException e) {
+            throw Refusal.of(String.valueOf(e.getMessage()), null);
+        }
+    }
+
+    private static Outcome<Membership> alreadyMember(JoinedNode node) {
+        return Outcome.unchanged(node.membership().withAlreadyMember());
+    }
+
+    private Outcome<Membership> leave(LeaveRequest request) throws IOException {
+        boolean hadNode = daemon.hasNode();
+        return new Outcome<>(daemon.leave(request), hadNode);
+    }
+}

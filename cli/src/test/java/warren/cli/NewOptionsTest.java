@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.DockerNetwork;
+import warren.control.Membership;
+import warren.control.api.Outcome;
+
+/// Options that older agents lack, and the JSON field `changed`.
+final class NewOptionsTest {
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    @AutoClose private FakeAgent agent;
+    private Path socket;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        socket = directory.resolve("agent.sock");
+        agent = new FakeAgent(socket);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "init, --if-needed",
+        "join -, --if-needed",
+        "leave, --if-needed",
+        "forget a, --if-needed",
+        "network remove a, --if-needed",
+        "device add a, --if-needed",
+        "device remove a, --if-needed"
+    })
+    void anOlderAgentIsNamedAsTheCause(String command, String option) {
+        run(Exit.FAILED, command + " " + option);
+        String error = err.toString(UTF_8);
+        assertTrue(error.contains("too old for " + option.split(" ", -1)[0]), error);
+        assertEquals(1, agent.requests().stream().filter(it -> it.startsWith("POST")).count());
+    }
+
+    @Test
+    void jsonSaysWhetherAnythingChanged() {
+        var member = new Membership("c", "n", "a", "i", "x");
+        agent.answer("/v1/init", 200, member.jsonText());
+        agent.answer("/v1/init/if-needed", 200, Outcome.unchanged(member).jsonText());
+        agent.answer("/v1/join", 200, member.withAlreadyMember().jsonText());
+        agent.answer("/v1/devices/remove/if-needed", 200, "{\"changed\":false}");
+        agent.answer("/v1/docker/enable", 200, new DockerNetwork("warren", "s").jsonText());
+
+        String fields = member.jsonText().replace("}", "");
+        assertEquals(fields + ",\"changed\":true}\n", run(Exit.DONE, "init --json"));
+        assertEquals(fields + ",\"changed\":false}\n", run(Exit.DONE, "init --if-needed --json"));
+        assertTrue(run(Exit.DONE, "join - --json").endsWith("\"changed\":false}\n"));
+        assertEquals("{\"changed\":false}\n", run(Exit.DONE, "device rm a --if-needed --json"));
+        assertTrue(run(Exit.DONE, "docker enable --json").endsWith("\"changed\":null}\n"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"network list --if-needed", "device list --if-needed"})
+    void rejects(String line) {
+        run(Exit.USAGE, line);
+        assertEquals(List.of(), agent.requests());
+    }
+
+    private String run(int exit, String line) {
+        out.reset();
+        Console console =
+                new Console(
+                        new ByteArrayInputStream("some input".getBytes(UTF_8)),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        socket);
+        assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
+        return out.toString(UTF_8);
+    }
+}
