@@ -47,10 +47,11 @@ final class JoinCommand {
             new Subcommand(
                     "join",
                     "join a cluster with an invitation or token, read from stdin (-) or a file",
-                    List.of("-|FILE"),
+                    List.of("[-|FILE]"),
                     List.of(
                             Option.NAME,
                             Option.ENDPOINT,
+                            Option.SECRET_FILE,
                             VIA,
                             WAIT,
                             EPHEMERAL,
@@ -66,14 +67,14 @@ final class JoinCommand {
             throws IOException, UsageException {
         Duration wait = arguments.duration(WAIT, Duration.ZERO, InviteRequest.MAX_TTL);
         Duration forgetAfter = forgetAfter(arguments);
-        String source = arguments.operand(0);
-        if (TokenSource.looksLikeToken(source)) {
+        String source = arguments.optionalOperand(0);
+        if (source != null && TokenSource.looksLikeToken(source)) {
             console.printError(
                     "do not pass the token as an argument, where other users can read it;"
                             + " pipe it into: warren join -");
             return Exit.USAGE;
         }
-        String token = new TokenSource(console).read(source);
+        String token = credential(arguments, new TokenSource(console));
         JoinRequest request =
                 new JoinRequest(
                         token,
@@ -94,7 +95,10 @@ final class JoinCommand {
         } else {
             if (membership.alreadyMember()) {
                 console.out()
-                        .println("This node is already a member, so no invitation was used up.");
+                        .println(
+                                source == null
+                                        ? "This node is already a member."
+                                        : "This node is already a member, so no invitation was used up.");
             }
             MembershipText.print(membership, console.out());
             if (forgetAfter != null) {
@@ -105,12 +109,37 @@ final class JoinCommand {
                                         + " without contact (30 s at the least).");
             }
         }
+        if (source == null && !membership.alreadyMember()) {
+            console.errors()
+                    .paragraph(
+                            "note: ",
+                            "anyone who reads the secret file can join, so run `warren secret rotate` when all hosts have joined");
+        }
         if (membership.alreadyMember()) {
             NodeWarnings.printConnections(console, arguments.has(Option.JSON));
         } else {
             NodeWarnings.print(console);
         }
         return Exit.DONE;
+    }
+
+    private static String credential(Arguments arguments, TokenSource reader)
+            throws IOException, UsageException {
+        String source = arguments.optionalOperand(0);
+        String secretFile = arguments.value(Option.SECRET_FILE);
+        if (secretFile == null) {
+            if (source == null) {
+                throw new UsageException("missing -|FILE");
+            }
+            return reader.read(source);
+        }
+        if (source != null) {
+            throw new UsageException("give either -|FILE or --secret-file, not both");
+        }
+        if (!arguments.has(VIA)) {
+            throw new UsageException("--secret-file needs --via with the address of a member");
+        }
+        return reader.readSecret(secretFile);
     }
 
     /// Null for a permanent node.
@@ -154,6 +183,9 @@ final class JoinCommand {
     /// Uses the oldest route that has the options.
     private static Membership attempt(JoinOptions request, Arguments arguments, Console console)
             throws IOException {
+        if (arguments.has(Option.SECRET_FILE)) {
+            return console.callFor(Option.SECRET_FILE, Routes.JOIN_WITH_SECRET, request).get();
+        }
         if (arguments.has(Option.IF_NEEDED)) {
             return console.callFor(Option.IF_NEEDED, Routes.JOIN_IF_NEEDED, request).get();
         }

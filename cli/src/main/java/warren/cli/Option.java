@@ -14,6 +14,11 @@ record Option(String name, @Nullable String value, String help, boolean required
     static final Option IF_NEEDED = flag("--if-needed", "succeed if there is nothing to change");
     static final Option ALLOW_OVERLAP =
             flag("--allow-overlap", "accept host routes that overlap the overlay network");
+    static final Option SECRET_FILE =
+            valued(
+                    "--secret-file",
+                    "FILE",
+                    "use the secret from `warren secret generate`; - for stdin");
     static final Option NAME = valued("--name", "NAME", "node name (default: the hostname)");
     static final Option ENDPOINT =
             valued(

@@ -2,17 +2,19 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.List;
 import warren.control.NodeRef;
 import warren.control.SecretStatus;
 
-/// `warren secret rotate` and `warren secret status`.
+/// `warren secret generate`, `rotate` and `status`.
 final class SecretCommand {
     static final Subcommand COMMAND =
             new Subcommand(
                     "secret",
-                    "rotate the cluster secret, or show the progress of a rotation",
-                    List.of("rotate|status"),
+                    "rotate the cluster secret, show the progress, or generate a secret for a new cluster",
+                    List.of("rotate|status|generate"),
                     List.of(SecretProgress.TIMEOUT, Option.JSON),
                     SecretCommand::run);
 
@@ -23,8 +25,23 @@ final class SecretCommand {
         return switch (arguments.operand(0)) {
             case "rotate" -> rotate(arguments, console);
             case "status" -> status(arguments, console);
-            default -> throw new UsageException("expected rotate or status");
+            case "generate" -> generate(arguments, console);
+            default -> throw new UsageException("expected rotate, status or generate");
         };
+    }
+
+    /// Needs neither an agent nor root.
+    private static int generate(Arguments arguments, Console console) throws UsageException {
+        if (arguments.has(SecretProgress.TIMEOUT)) {
+            throw new UsageException("generate takes no --timeout");
+        }
+        byte[] bytes = new byte[32];
+        new SecureRandom().nextBytes(bytes);
+        String secret = Base64.getEncoder().encodeToString(bytes);
+        // Base64 needs no escapes in JSON.
+        console.out()
+                .println(arguments.has(Option.JSON) ? "{\"secret\":\"" + secret + "\"}" : secret);
+        return Exit.DONE;
     }
 
     private static int rotate(Arguments arguments, Console console)

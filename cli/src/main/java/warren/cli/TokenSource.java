@@ -11,7 +11,7 @@ import java.util.Arrays;
 import warren.control.text.TokenText;
 import warren.control.text.UserText;
 
-/// Reads a join token from stdin or a file.
+/// Reads a join token, an invitation or a secret from stdin or a file.
 final class TokenSource {
     private static final int LIMIT = TokenText.LIMIT;
 
@@ -29,21 +29,39 @@ final class TokenSource {
     static boolean looksLikeToken(String source) {
         boolean oneWord = source.chars().noneMatch(c -> c == '/' || Character.isWhitespace(c));
         return source.length() >= TOKEN_MIN_LENGTH
-                && (oneWord || TokenText.clean(source).matches("(?s).*warren\\d\\.[\\w-]{32}.*"))
+                && (oneWord
+                        || source.matches("[A-Za-z0-9+/]{43}=")
+                        || TokenText.clean(source).matches("(?s).*warren\\d\\.[\\w-]{32}.*"))
                 && !exists(source);
     }
 
-    /// Reads the token and removes the whitespace around it. Error messages never repeat the input.
     String read(String source) throws IOException {
-        byte[] bytes = bytes(source);
+        return read(source, "invitation or token");
+    }
+
+    /// Reads the value of `--secret-file`.
+    String readSecret(String source) throws IOException, UsageException {
+        if (looksLikeToken(source)) {
+            throw new UsageException(
+                    "do not pass the secret as an argument, where other users can read it;"
+                            + " give the name of its file, or - for stdin");
+        }
+        return read(source, "secret");
+    }
+
+    /// Removes the whitespace around the text. Error messages never repeat the input.
+    private String read(String source, String what) throws IOException {
+        byte[] bytes = bytes(source, what);
         try {
             if (bytes.length > LIMIT) {
-                throw new IOException("invalid token: longer than " + LIMIT + " bytes");
+                throw new IOException("invalid " + what + ": longer than " + LIMIT + " bytes");
             }
             String token = UserText.clean(UserText.decode(bytes));
             if (token.isEmpty()) {
                 throw new IOException(
-                        "no invitation or token: "
+                        "no "
+                                + what
+                                + ": "
                                 + (source.equals("-") ? "stdin" : source)
                                 + " is empty");
             }
@@ -53,9 +71,9 @@ final class TokenSource {
         }
     }
 
-    private byte[] bytes(String source) throws IOException {
+    private byte[] bytes(String source, String what) throws IOException {
         if (source.equals("-")) {
-            promptOnTerminal();
+            promptOnTerminal(what);
             return console.in().readNBytes(LIMIT + 1);
         }
         try (InputStream in = Files.newInputStream(Path.of(source))) {
@@ -69,9 +87,9 @@ final class TokenSource {
 
     // From JDK 22 to 24 this was never null. Since 25 it is null again if stdin is no terminal.
     @SuppressWarnings("SystemConsoleNull")
-    private void promptOnTerminal() {
+    private void promptOnTerminal(String what) {
         if (console.in() == System.in && System.console() != null) {
-            console.err().println("Paste the invitation or token, then press Enter and Ctrl-D:");
+            console.err().println("Paste the " + what + ", then press Enter and Ctrl-D:");
         }
     }
 

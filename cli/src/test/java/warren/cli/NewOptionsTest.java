@@ -3,6 +3,7 @@ package warren.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
@@ -10,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +39,8 @@ final class NewOptionsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "init, --secret-file -",
+        "join --via a, --secret-file -",
         "init, --if-needed",
         "join -, --if-needed",
         "leave, --if-needed",
@@ -70,9 +74,26 @@ final class NewOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"network list --if-needed", "device list --if-needed"})
+    @ValueSource(
+            strings = {
+                "join",
+                "join --secret-file -",
+                "join - --secret-file - --via a",
+                "init --secret-file HIgo9xNzJMWLKASShiTqIybxZ0U3wGLi/eJ1PKf8ykw=",
+                "secret generate --timeout 1",
+                "network list --if-needed",
+                "device list --if-needed"
+            })
     void rejects(String line) {
         run(Exit.USAGE, line);
+        assertEquals(List.of(), agent.requests());
+    }
+
+    @Test
+    void generatingASecretNeedsNoAgent() {
+        String secret = run(Exit.DONE, "secret generate");
+        assertEquals(32, Base64.getDecoder().decode(secret.strip()).length);
+        assertNotEquals(secret, run(Exit.DONE, "secret generate"));
         assertEquals(List.of(), agent.requests());
     }
 

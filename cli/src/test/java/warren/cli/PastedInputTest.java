@@ -81,7 +81,9 @@ final class PastedInputTest {
     @Test
     void joinStopsReadingAtTheLimit() {
         var in = new ByteArrayInputStream(new byte[100_000]);
-        assertEquals("warren: invalid token: longer than 65536 bytes\n", run(in, "join", "-"));
+        assertEquals(
+                "warren: invalid invitation or token: longer than 65536 bytes\n",
+                run(in, "join", "-"));
         assertEquals(100_000 - 65_537, in.available());
     }
 

@@ -109,6 +109,19 @@ final class MemberProblems {
                         "ss -tlnp 'sport = :" + port + "'");
     }
 
+    static Diagnosis secondCluster() {
+        return ProblemCode.SECOND_CLUSTER
+                .of("this host may have created a second cluster by mistake")
+                .because(
+                        "nodes of another cluster are looking for one of their members at this address")
+                .fix(
+                        "if this host replaces that member, reset it and any nodes that have joined it,"
+                                + " and paste an invitation from the other cluster",
+                        "warren leave && warren join -")
+                .fix(
+                        "to keep both clusters, run `warren forget` for the old member in the other cluster");
+    }
+
     static Diagnosis stillRunning(NodeRef evicted) {
         return ProblemCode.EVICTED_NODE_RUNNING
                 .of("evicted node %s (%s) is still running".formatted(evicted.name(), evicted.id()))

@@ -26,6 +26,8 @@ public final class PeerEpochs implements EpochExchange.Peers {
     private final LongSupplier clock;
     private final Map<NodeId, Report> epochs = new ConcurrentHashMap<>();
 
+    private volatile @Nullable Long unknownSenderNanos;
+
     PeerEpochs(Supplier<MembersView> view, LongSupplier clock) {
         this.clock = clock;
         this.view = view;
@@ -48,6 +50,17 @@ public final class PeerEpochs implements EpochExchange.Peers {
                 (old, next) -> isCurrent(old) && old.epoch() > epoch ? old : next);
         epochs.keySet()
                 .retainAll(members().stream().map(NodeRecord::id).collect(Collectors.toSet()));
+    }
+
+    @Override
+    public void unknownSender() {
+        unknownSenderNanos = clock.getAsLong();
+    }
+
+    /// Whether a node that is not a member has recently looked for its peer at this host.
+    public boolean isSoughtByUnknownNode() {
+        Long last = unknownSenderNanos;
+        return last != null && clock.getAsLong() - last < VALID_NANOS;
     }
 
     /// Null unless the member reported it recently: it may have left the cluster since.

@@ -233,7 +233,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     Membership init(InitRequest request) throws IOException {
-        return createNode(maker -> maker.first(request));
+        return createNode(maker -> maker.first(request, null));
     }
 
     Membership join(JoinRequest request) throws IOException {

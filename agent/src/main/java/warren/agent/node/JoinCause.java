@@ -50,28 +50,36 @@ final class JoinCause {
         }
     }
 
-    private final List<FailedDial> dials;
-    private final boolean invited;
+    private static final Row SECRET_FILE_REFUSED =
+            new Row(
+                    "the member does not accept this secret file",
+                    Remedy.of(
+                            "use the same file as `warren init --secret-file` did on the first host"),
+                    Remedy.of(
+                            "if the cluster has rotated its secret, or the member runs an earlier release,"
+                                    + " join with an invitation from `warren invite` on a member"));
 
-    private JoinCause(List<FailedDial> dials, boolean invited) {
+    private final List<FailedDial> dials;
+    private final Credential credential;
+
+    private JoinCause(List<FailedDial> dials, Credential credential) {
         this.dials = dials;
-        this.invited = invited;
+        this.credential = credential;
     }
 
-    /// @param invited false for a token
     /// @param own this host's underlay addresses
     static RefusalDetail explain(
-            JoinDialer.NotJoinedException failure, boolean invited, List<IpAddress> own) {
+            JoinDialer.NotJoinedException failure, Credential credential, List<IpAddress> own) {
         JoinFailure reason = failure.reason();
         if (reason != null && failure.dials().isEmpty()) {
-            return denial(reason, String.valueOf(failure.getMessage()));
+            return denial(reason, credential, String.valueOf(failure.getMessage()));
         }
         List<FailedDial> dials =
                 failure.dials().stream()
                         .map(it -> it.seenFrom(own))
                         .sorted(Comparator.comparing(FailedDial::cause))
                         .toList();
-        return new JoinCause(dials, invited).report(reason == null);
+        return new JoinCause(dials, credential).report(reason == null);
     }
 
     /// The problem that `status` reports until the next join.
@@ -86,11 +94,23 @@ final class JoinCause {
         return refusal.remedies().isEmpty() ? problem.fix("fix that and join again") : problem;
     }
 
-    private static RefusalDetail denial(JoinFailure reason, String message) {
+    private static RefusalDetail denial(JoinFailure reason, Credential credential, String message) {
         RefusalDetail denial = RefusalDetail.of(message);
         return switch (reason) {
             case WRONG_SECRET -> denial.fix(NEW_INVITATION);
             case WRONG_VERSION -> denial.fix("install the same release of Warren on both hosts");
+            case OUTDATED ->
+                    switch (credential) {
+                        case TOKEN -> denial;
+                        case INVITATION ->
+                                RefusalDetail.of("the secret was rotated meanwhile")
+                                        .fix("try again")
+                                        .asRetryable();
+                        case SECRET_FILE ->
+                                RefusalDetail.of(
+                                                "the cluster has rotated its secret, so the secret file admits no more nodes")
+                                        .fix(NEW_INVITATION);
+                    };
             default -> denial;
         };
     }
@@ -107,9 +127,12 @@ final class JoinCause {
         List<String> evidence =
                 new ArrayList<>(dials.stream().map(FailedDial::line).distinct().toList());
         if (remedies.contains(USE_PUBLIC_ADDRESS)
+                && credential != Credential.SECRET_FILE
                 && dials.stream().allMatch(JoinCause::isPrivate)) {
             evidence.add(
-                    "the " + (invited ? "invitation" : "token") + " holds only private addresses");
+                    "the "
+                            + (credential == Credential.INVITATION ? "invitation" : "token")
+                            + " holds only private addresses");
         }
         return RefusalDetail.of(rows.getFirst().summary, evidence, remedies, retryable);
     }
@@ -134,6 +157,8 @@ final class JoinCause {
     }
 
     private Row row(FailedDial dial) {
+        boolean invited = credential == Credential.INVITATION;
+        boolean secretFile = credential == Credential.SECRET_FILE;
         String member = invited ? "the invitation's issuer" : "the member";
         String silence = invited ? member + " did not answer" : "no member answered";
         String port =
@@ -150,10 +175,12 @@ final class JoinCause {
                                             + " which count against the same limit",
                                     "journalctl -u warren | grep 'join failed'"));
             case WRONG_SECRET ->
-                    new Row(
-                            "this node shares no secret with the agent that answered",
-                            Remedy.of(
-                                    "compare `warren status` and `warren secret status` on both nodes"));
+                    secretFile
+                            ? SECRET_FILE_REFUSED
+                            : new Row(
+                                    "this node shares no secret with the agent that answered",
+                                    Remedy.of(
+                                            "compare `warren status` and `warren secret status` on both nodes"));
             case OTHER_NODE ->
                     new Row(
                             "another node answers at the issuer's address",
@@ -194,13 +221,21 @@ final class JoinCause {
             case REFUSED ->
                     new Row(
                             "the connection to " + member + " was refused",
-                            withDetours(
-                                    Remedy.of(
-                                            START_AGENT.text()
-                                                    + ", and open "
-                                                    + port
-                                                    + " if a firewall rejects it",
-                                            "systemctl start warren")));
+                            secretFile
+                                    ? List.of(
+                                            Remedy.of(
+                                                    "run `warren init` or `warren join` on that host first, or wait for it with `--wait 30m`"),
+                                            Remedy.of(
+                                                    "if that host is a member, check that its agent runs, and open "
+                                                            + port
+                                                            + " to it"))
+                                    : withDetours(
+                                            Remedy.of(
+                                                    START_AGENT.text()
+                                                            + ", and open "
+                                                            + port
+                                                            + " if a firewall rejects it",
+                                                    "systemctl start warren")));
             case NO_ANSWER ->
                     new Row(
                             silence,

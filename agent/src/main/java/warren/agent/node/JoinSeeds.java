@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.config.AgentConfig;
 import warren.agent.join.JoinAddress;
 import warren.agent.problem.Refusal;
+import warren.agent.websocket.EntryDialing;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.HostPort;
 import warren.control.RefusedException;
@@ -26,6 +28,24 @@ record JoinSeeds(List<JoinAddress> addresses) {
             @Nullable WebSocketUrl entryPoint,
             ProxySettings proxies)
             throws RefusedException {
+        return of(via, listed.getFirst().port(), listed, entryPoint, proxies);
+    }
+
+    /// The address for a secret file, which lists none. The default port is this host's join port.
+    static JoinSeeds only(@Nullable String via, AgentConfig config) throws RefusedException {
+        if (via == null) {
+            throw Refusal.of("a secret file names no member", "add `--via HOST`");
+        }
+        return of(via, config.joinPort(), List.of(), null, EntryDialing.proxies(config));
+    }
+
+    private static JoinSeeds of(
+            @Nullable String via,
+            int defaultPort,
+            List<HostPort> listed,
+            @Nullable WebSocketUrl entryPoint,
+            ProxySettings proxies)
+            throws RefusedException {
         List<JoinAddress> all = new ArrayList<>(JoinAddress.tcp(listed));
         String text = via == null ? null : UserText.value(via);
         try {
@@ -36,7 +56,7 @@ record JoinSeeds(List<JoinAddress> addresses) {
                 }
                 all.addFirst(new JoinAddress.WebSocket(url, proxies));
             } else if (text != null) {
-                HostPort first = HostPort.parse(text, listed.getFirst().port());
+                HostPort first = HostPort.parse(text, defaultPort);
                 all = new ArrayList<>(JoinAddress.tcp(merge(List.of(first), listed)));
                 WebSocketUrl moved = entryPoint == null ? null : atHost(entryPoint, first.host());
                 if (moved != null) {

@@ -5,15 +5,19 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.RouteTable;
+import warren.agent.join.SecretFile;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeSettings;
+import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
+import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
 import warren.control.RefusedException;
 import warren.control.api.JoinOptions;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
+import warren.control.api.SecretInitRequest;
 
 /// The variants of `init`, `join` and `leave`. Decides whether a request repeats an earlier one, or
 /// makes the [Daemon] create or remove the node. Thread-safe.
@@ -21,6 +25,7 @@ record MembershipRoutes(Daemon daemon) {
     void addTo(RouteTable routes) {
         routes.add(Routes.INIT, daemon::init);
         routes.add(Routes.INIT_IF_NEEDED, this::initIfNeeded);
+        routes.add(Routes.INIT_WITH_SECRET, this::initWithSecret);
         routes.add(Routes.JOIN, daemon::join);
         routes.add(
                 Routes.JOIN_EPHEMERAL,
@@ -28,6 +33,7 @@ record MembershipRoutes(Daemon daemon) {
                         join(new JoinOptions(request.join(), request.forgetAfterSeconds()), false)
                                 .get());
         routes.add(Routes.JOIN_IF_NEEDED, request -> join(request, true));
+        routes.add(Routes.JOIN_WITH_SECRET, this::joinWithSecret);
         routes.add(Routes.LEAVE, this::leave);
         routes.add(
                 Routes.LEAVE_IF_NEEDED,
@@ -40,6 +46,16 @@ record MembershipRoutes(Daemon daemon) {
     private Outcome<Membership> initIfNeeded(InitRequest request) throws IOException {
         JoinedNode node = daemon.node();
         return node == null ? Outcome.changed(daemon.init(request)) : confirm(node, request);
+    }
+
+    private Outcome<Membership> initWithSecret(SecretInitRequest request) throws IOException {
+        JoinedNode node = daemon.node();
+        if (node != null
+                && SecretFile.hasCreated(request.secret(), node.components().core.cluster().id())) {
+            return confirm(node, request.init());
+        }
+        ClusterSecret secret = SecretFile.parse(request.secret());
+        return Outcome.changed(daemon.createNode(maker -> maker.first(request.init(), secret)));
     }
 
     private static Outcome<Membership> confirm(JoinedNode node, InitRequest request)
@@ -56,8 +72,23 @@ record MembershipRoutes(Daemon daemon) {
                 && node.components().repeatedJoin.run(request.join(), forgetAfter, ifNeeded)) {
             return alreadyMember(node);
         }
-        return Outcome.changed(
-                daemon.joinWith(maker -> maker.joining(request.join(), forgetAfter)));
+        return create(request.join(), Credential.of(request.join().token()), forgetAfter);
+    }
+
+    private Outcome<Membership> joinWithSecret(JoinOptions request) throws IOException {
+        Duration forgetAfter = timeout(request);
+        JoinedNode node = daemon.node();
+        if (node != null
+                && node.components().repeatedJoin.runWithSecret(request.join(), forgetAfter)) {
+            return alreadyMember(node);
+        }
+        return create(request.join(), Credential.SECRET_FILE, forgetAfter);
+    }
+
+    private Outcome<Membership> create(
+            JoinRequest request, Credential kind, @Nullable Duration forgetAfter)
+            throws IOException {
+        return Outcome.changed(daemon.joinWith(maker -> maker.joining(request, kind, forgetAfter)));
     }
 
     /// Null for a permanent node.

@@ -12,6 +12,7 @@ import warren.agent.config.AgentConfig;
 import warren.agent.host.Host;
 import warren.agent.invitation.Redeemer;
 import warren.agent.join.JoinDialer;
+import warren.agent.join.SecretFile;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.RangeCheck;
@@ -26,9 +27,9 @@ import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.websocket.EntryDialing;
 import warren.cluster.join.Invitation;
-import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinToken;
+import warren.cluster.join.PresetSecret;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.HostPort;
@@ -91,7 +92,8 @@ final class NodeMaker {
     /// @param welcome the answer of the member that admitted it; null for the first node
     record NewNode(SavedNode node, JoinDialer.@Nullable Welcome welcome) {}
 
-    NewNode first(InitRequest request) throws IOException {
+    /// @param preset null to generate the secret
+    NewNode first(InitRequest request, @Nullable ClusterSecret preset) throws IOException {
         ranges = ranges.orAllowing(request.allowOverlap());
         String wanted = request.network();
         OverlayNetwork network = wanted == null ? ranges.choose() : network(wanted);
@@ -101,8 +103,11 @@ final class NodeMaker {
             throw refusal.exception();
         }
         files.allowOverlap(request.allowOverlap());
-        ClusterId cluster = ClusterId.random(host.random());
-        ClusterSecret secret = ClusterSecret.random(host.random());
+        ClusterId cluster =
+                preset == null
+                        ? ClusterId.random(host.random())
+                        : PresetSecret.newCluster(preset, host.random());
+        ClusterSecret secret = preset == null ? ClusterSecret.random(host.random()) : preset;
         String name = name(request.name());
         Keys keys = new Keys(host.random());
         NodeSettings settings =
@@ -116,20 +121,27 @@ final class NodeMaker {
     }
 
     /// @param forgetAfter null for a permanent node
-    NewNode joining(JoinRequest request, @Nullable Duration forgetAfter) throws IOException {
+    NewNode joining(JoinRequest request, Credential kind, @Nullable Duration forgetAfter)
+            throws IOException {
         ranges = ranges.orAllowing(request.allowOverlap());
-        boolean invited = Invitation.hasPrefix(request.token());
         try {
-            Credentials credentials = invited ? redeem(request) : fromToken(request);
+            Credentials credentials =
+                    switch (kind) {
+                        case TOKEN -> fromToken(request);
+                        case INVITATION -> redeem(request);
+                        case SECRET_FILE -> fromSecretFile(request);
+                    };
             files.allowOverlap(request.allowOverlap());
             return joining(credentials, settings(request, credentials.seeds.tcp(), forgetAfter));
         } catch (JoinDialer.NotJoinedException e) {
             if (e.reason() != null) { // a member refused, so none has admitted it
                 attempt = null;
             }
-            throw Refusal.ofJoin(failure(e, invited));
+            throw Refusal.ofJoin(
+                    JoinCause.explain(e, kind, new HostNetwork(snapshot).ownAddresses()));
         } catch (RangeRefused e) {
-            if (!invited) { // an invitation is refused before it becomes the current attempt
+            // An invitation is refused before it becomes the current attempt.
+            if (kind != Credential.INVITATION) {
                 attempt = null;
             }
             throw Refusal.ofJoin(e.detail);
@@ -138,13 +150,11 @@ final class NodeMaker {
 
     private record Credentials(ClusterId cluster, ClusterSecret secret, JoinSeeds seeds) {}
 
-    private RefusalDetail failure(JoinDialer.NotJoinedException e, boolean invited) {
-        if (invited && e.reason() == JoinFailure.OUTDATED) {
-            return RefusalDetail.of("the secret was rotated meanwhile")
-                    .fix("try again")
-                    .asRetryable();
-        }
-        return JoinCause.explain(e, invited, new HostNetwork(snapshot).ownAddresses());
+    private Credentials fromSecretFile(JoinRequest request) throws IOException {
+        ClusterSecret secret = SecretFile.parse(request.token());
+        JoinSeeds seeds = JoinSeeds.only(request.via(), config);
+        return new Credentials(
+                SecretFile.findCluster(host, secret, seeds.addresses()), secret, seeds);
     }
 
     private Credentials fromToken(JoinRequest request) throws RefusedException {

@@ -14,6 +14,7 @@ import warren.agent.invitation.Redeemer;
 import warren.agent.join.JoinAddress;
 import warren.agent.join.JoinDialer;
 import warren.agent.join.Rejoiner;
+import warren.agent.join.SecretFile;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.reconcile.Reconciler;
@@ -64,6 +65,17 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
         } else {
             return withToken(request, seeds);
         }
+        return true;
+    }
+
+    /// Returns false if the secret is not that of this cluster.
+    boolean runWithSecret(JoinRequest request, @Nullable Duration forgetAfter) throws IOException {
+        if (!SecretFile.hasCreated(request.token(), core.cluster().id())) {
+            return false;
+        }
+        settings.requireTimeout(forgetAfter);
+        JoinSeeds seeds = JoinSeeds.only(request.via(), core.config());
+        confirm(request, seeds.without(Rejoiner.addresses(core.gossip().view().own())));
         return true;
     }
 
@@ -136,7 +148,10 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
             if (issuer != null && isKnown(seeds)) {
                 return null; // a repeat, as from cloud-init: the agent keeps trying these addresses
             }
-            throw JoinCause.explain(e, issuer != null, ownAddresses())
+            throw JoinCause.explain(
+                            e,
+                            issuer != null ? Credential.INVITATION : Credential.TOKEN,
+                            ownAddresses())
                     .withContext("cannot reconnect: ")
                     .exception();
         }

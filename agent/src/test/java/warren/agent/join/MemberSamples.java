@@ -29,6 +29,7 @@ public final class MemberSamples {
                         51820,
                         new IOException(
                                 "cannot listen for joins on TCP 51820: Address already in use")),
+                MemberProblems.secondCluster(),
                 MemberProblems.stillRunning(b),
                 MemberProblems.pending(b, List.of(at), null),
                 MemberProblems.pending(

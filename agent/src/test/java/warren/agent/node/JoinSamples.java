@@ -47,7 +47,7 @@ public final class JoinSamples {
     static RefusalDetail explain(FailedDial... dials) {
         return JoinCause.explain(
                 new JoinDialer.NotJoinedException(List.of(dials)),
-                true,
+                Credential.INVITATION,
                 List.of(IpAddress.parse("192.168.0.9")));
     }
 }

@@ -36,6 +36,10 @@ public final class EpochExchange implements AutoCloseable {
         /// Receives the epoch that a member stated in its request. The request may be a replay, so
         /// the member's epoch may be higher by now.
         void reported(NodeId member, int epoch);
+
+        /// Notes a request that names no member. Its sender probably expects another node at this
+        /// address, but anyone can send such a request.
+        default void unknownSender() {}
     }
 
     private final Identity identity;
@@ -69,7 +73,7 @@ public final class EpochExchange implements AutoCloseable {
         if (frame == null) {
             return channel.isBroken();
         }
-        if (hasLayout(frame, REPLY_LENGTH)) {
+        if (JoinChannel.hasLayout(frame, JoinLayout.FRAME_EPOCH, REPLY_LENGTH)) {
             byte[] payload = handshake.readSecond(Arrays.copyOfRange(frame, 2, frame.length));
             if (payload != null) {
                 peerEpoch = OptionalInt.of(new WireReader(payload).u32());
@@ -103,7 +107,7 @@ public final class EpochExchange implements AutoCloseable {
             Peers peers,
             JoinResponder.Gate gate,
             RandomGenerator random) {
-        if (!hasLayout(frame, REQUEST_LENGTH)) {
+        if (!JoinChannel.hasLayout(frame, JoinLayout.FRAME_EPOCH, REQUEST_LENGTH)) {
             return null;
         }
         WireReader in = new WireReader(frame, 2, frame.length);
@@ -114,7 +118,11 @@ public final class EpochExchange implements AutoCloseable {
                         .filter(member -> Arrays.equals(hint(member.id()), hint))
                         .limit(MAX_CANDIDATES)
                         .toList();
-        if (candidates.isEmpty() || !gate.admits(false)) {
+        if (candidates.isEmpty()) {
+            peers.unknownSender();
+            return null;
+        }
+        if (!gate.admits(false)) {
             return null;
         }
         for (NodeRecord member : candidates) {
@@ -134,12 +142,6 @@ public final class EpochExchange implements AutoCloseable {
             }
         }
         return null;
-    }
-
-    private static boolean hasLayout(byte[] frame, int length) {
-        return frame.length == length
-                && frame[0] == JoinLayout.FRAME_EPOCH
-                && frame[1] == JoinLayout.VERSION;
     }
 
     /// The key depends on the direction, so a request cannot be reflected to its sender.

@@ -44,6 +44,11 @@ final class JoinChannel implements AutoCloseable {
         return frame(new WireWriter().u8(type).u8(JoinLayout.VERSION).put(body).toBytes());
     }
 
+    /// Whether a frame of the handshake has this type and length, and the current version.
+    static boolean hasLayout(byte[] frame, int type, int length) {
+        return frame.length == length && frame[0] == type && frame[1] == JoinLayout.VERSION;
+    }
+
     /// Sets the transport keys; from now on frames may be longer.
     void secure(byte[] send, byte[] receive) {
         System.arraycopy(send, 0, sendKey, 0, sendKey.length);

@@ -4,6 +4,7 @@ package warren.cluster.join;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -213,6 +214,13 @@ public final class JoinResponder implements AutoCloseable {
         }
         if (state == State.HELLO && frame[0] == JoinLayout.FRAME_EPOCH && peers != null) {
             onEpoch(frame, peers, steps);
+            return;
+        }
+        if (state == State.HELLO && frame[0] == JoinLayout.FRAME_LOOKUP) {
+            ClusterSecret oldest =
+                    Collections.min(secrets, Comparator.comparingInt(ClusterSecret::number));
+            steps.addAll(ClusterLookup.reply(frame, cluster, oldest, gate, random));
+            close();
             return;
         }
         if (state == State.HELLO) {

@@ -48,6 +48,10 @@ public record JoinToken(ClusterId cluster, ClusterSecret secret, List<HostPort> 
     /// @throws IllegalArgumentException saying what is wrong, without repeating any of the token
     public static JoinToken parse(String text) {
         String token = text.strip();
+        if (PresetSecret.hasShape(token)) {
+            throw new IllegalArgumentException(
+                    "not a join token: pass a secret file with --secret-file");
+        }
         if (!token.startsWith(PREFIX)) {
             throw new IllegalArgumentException(
                     token.matches("(?s)warren\\d+\\..*")

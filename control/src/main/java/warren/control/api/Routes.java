@@ -81,6 +81,18 @@ public final class Routes {
                     object(EphemeralJoinRequest.class),
                     object(Membership.class),
                     JOIN_TIMEOUT);
+    public static final Route<SecretInitRequest, Outcome<Membership>> INIT_WITH_SECRET =
+            post(
+                    "/v1/init/secret",
+                    object(SecretInitRequest.class),
+                    outcome(Membership.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<JoinOptions, Outcome<Membership>> JOIN_WITH_SECRET =
+            post(
+                    "/v1/join/secret",
+                    object(JoinOptions.class),
+                    outcome(Membership.class),
+                    JOIN_TIMEOUT);
     public static final Route<LeaveRequest, Outcome<Membership>> LEAVE =
             post("/v1/leave", object(LeaveRequest.class), outcome(Membership.class), LEAVE_TIMEOUT);
 
