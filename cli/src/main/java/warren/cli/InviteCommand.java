@@ -9,6 +9,9 @@ import warren.control.InviteRequest;
 import warren.control.Message;
 import warren.control.NewInvitation;
 import warren.control.RevokeRequest;
+import warren.control.api.DialRequest;
+import warren.control.api.InvitationDetail;
+import warren.control.api.Routes;
 
 /// `warren invite`, `invite list` and `invite revoke`.
 final class InviteCommand {
@@ -18,12 +21,18 @@ final class InviteCommand {
     private static final Option USES =
             Option.valued("--uses", "N", "number of nodes it admits (default: 1)");
 
+    private static final Option DIAL =
+            Option.valued(
+                    "--dial",
+                    "HOST[:PORT]",
+                    "connect to the new node, if it cannot reach this node");
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "invite",
                     "print an invitation for a new node, or list or revoke invitations",
                     List.of("[list|revoke]", "[ID]"),
-                    List.of(TTL, USES, Option.JSON),
+                    List.of(TTL, USES, DIAL, Option.JSON),
                     InviteCommand::run);
 
     private InviteCommand() {}
@@ -31,8 +40,8 @@ final class InviteCommand {
     private static int run(Arguments arguments, Console console)
             throws IOException, UsageException {
         String action = arguments.optionalOperand(0);
-        if (action != null && (arguments.has(TTL) || arguments.has(USES))) {
-            throw new UsageException("--ttl and --uses apply only to a new invitation");
+        if (action != null && (arguments.has(TTL) || arguments.has(USES) || arguments.has(DIAL))) {
+            throw new UsageException("--ttl, --uses and --dial apply only to a new invitation");
         }
         switch (action) {
             case null -> create(arguments, console);
@@ -48,12 +57,27 @@ final class InviteCommand {
             throws IOException, UsageException {
         Duration ttl = arguments.duration(TTL, InviteRequest.DEFAULT_TTL, InviteRequest.MAX_TTL);
         int uses = arguments.number(USES, 1, 1, InviteRequest.MAX_USES);
+        String dial = arguments.value(DIAL);
+        if (dial != null && uses > 1) {
+            throw new UsageException("--dial admits one node, so omit --uses");
+        }
         EntryPointWarnings.warnOfFailedListener(console);
-        NewInvitation created = console.client().invite(new InviteRequest(ttl.toSeconds(), uses));
+        InvitationDetail detail =
+                dial == null
+                        ? console.agent()
+                                .call(
+                                        Routes.CREATE_INVITATION,
+                                        new InviteRequest(ttl.toSeconds(), uses))
+                        : console.callFor(
+                                DIAL,
+                                Routes.CREATE_DIALED_INVITATION,
+                                new DialRequest(dial, ttl.toSeconds()));
         if (arguments.has(Option.JSON)) {
-            console.out().println(created.jsonText());
+            console.out().println(detail.jsonText());
             return;
         }
+        detail.warnings().forEach(warning -> console.errors().paragraph("note: ", warning));
+        NewInvitation created = detail.created();
         console.err()
                 .printf(
                         "Invitation %s admits %s until %s.%n",

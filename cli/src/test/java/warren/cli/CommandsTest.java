@@ -269,7 +269,7 @@ final class CommandsTest {
     void joinLimitsTheLengthOfItsInput() {
         stdin = "a".repeat(70_000);
         assertEquals(1, warren("join", "-"));
-        assertTrue(err().contains("invalid token"), err());
+        assertTrue(err().contains("invalid invitation or token"), err());
     }
 
     @Test

@@ -21,6 +21,7 @@ import warren.control.Finding;
 import warren.control.InvitationStatus;
 import warren.control.NewInvitation;
 import warren.control.Problem;
+import warren.control.api.InvitationDetail;
 
 final class InviteCommandTest {
     private static final String EXPIRES = "2030-01-02T03:04:05Z";
@@ -42,7 +43,9 @@ final class InviteCommandTest {
         agent.answer("/v1/invitations/create", 200, created.jsonText());
         assertEquals("warren2.x\n", run(Exit.DONE, "invite --ttl 15m --uses 3"));
         assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":900,\"uses\":3}"));
-        assertEquals(created.jsonText() + "\n", run(Exit.DONE, "invite --json"));
+        assertEquals(
+                new InvitationDetail(created, List.of()).jsonText() + "\n",
+                run(Exit.DONE, "invite --json"));
         assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":3600,\"uses\":1}"));
     }
 
@@ -85,6 +88,8 @@ final class InviteCommandTest {
                 "invite --ttl 1M",
                 "invite --uses 0",
                 "invite other",
+                "invite --dial a --uses 2",
+                "invite list --dial a",
                 "invite list ab",
                 "invite list --uses 2",
                 "invite revoke",

@@ -41,6 +41,7 @@ final class NewOptionsTest {
     @CsvSource({
         "init, --secret-file -",
         "join --via a, --secret-file -",
+        "invite, --dial a",
         "init, --if-needed",
         "join -, --if-needed",
         "leave, --if-needed",

@@ -45,7 +45,7 @@ public final class ControlClient {
     }
 
     public NewInvitation invite(InviteRequest request) throws IOException {
-        return http.call(Routes.CREATE_INVITATION, request);
+        return http.call(Routes.CREATE_INVITATION, request).created();
     }
 
     public List<InvitationStatus> invitations() throws IOException {

@@ -78,7 +78,7 @@ final class ArchitectureTest {
             agent.feature may use api kernel store config metrics firewall host member join map
             agent.peer may use problem kernel process firewall tunnel host map
             agent.fastpath.steering may use api problem kernel config fastpath firewall container host map feature
-            agent.invitation may use api problem store host member join feature
+            agent.invitation may use api problem store config metrics host member join map feature
             agent.names may use api problem kernel config metrics container device dns host member map feature
             agent.diagnostics.remote may use problem host member map peer
             agent.key may use api problem store metrics tunnel host member join feature peer

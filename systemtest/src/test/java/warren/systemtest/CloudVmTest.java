@@ -46,7 +46,8 @@ final class CloudVmTest {
                         "  - the invitation holds only private addresses",
                         "  fix: check that the member's host is running, and open TCP port.*",
                         "  or:  if the member is behind NAT.*",
-                        "  or:  if this network allows only HTTPS.*"),
+                        "  or:  if the member accepts no connections but this host does.*",
+                        " +warren invite --dial THIS_HOST"),
                 refused.err().lines().toList());
         b.warrenReading(invitation, "join", "-", "--name", "b", "--via", "10.9.0.11").orFail();
         awaitTunnel(b, vm);

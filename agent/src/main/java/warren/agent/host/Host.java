@@ -204,7 +204,13 @@ public interface Host extends InstantSource {
     JoinConnection dial(WebSocketUrl url, ProxySettings proxies) throws IOException;
 
     /// Accepts join exchanges on every address of the host, IPv4 and IPv6.
-    Closeable listen(int port, JoinHandler handler) throws IOException;
+    JoinPort listen(int port, JoinHandler handler) throws IOException;
+
+    /// Listens on the join port until a connection begins with the greeting. See [JoinPort#dial].
+    ///
+    /// @return null after the timeout
+    @Nullable JoinConnection awaitIssuer(int port, byte[] greeting, Duration timeout)
+            throws IOException;
 
     /// Creates the listeners for DNS queries, on the host and inside containers.
     DnsListeners openDns(DnsHandler handler) throws IOException;

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.host;
 
-import java.io.Closeable;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -35,7 +36,7 @@ import warren.net.limit.PendingConnections;
 /// Any host may connect. A connection stays in the [PendingConnections] until it has proved that it
 /// holds the current secret. Only then does it count against [#MAX_JOINERS] and the rate limit, so
 /// unauthenticated clients cannot exhaust them.
-final class JoinListener implements Closeable {
+final class JoinListener implements JoinPort {
     private static final Logger LOG = System.getLogger(JoinListener.class.getName());
 
     /// How many nodes are admitted at the same time. Each may hold a message of 16 KB. If a
@@ -85,7 +86,7 @@ final class JoinListener implements Closeable {
         bind(port).close();
     }
 
-    private static ServerSocket bind(int port) throws IOException {
+    static ServerSocket bind(int port) throws IOException {
         ServerSocket server = new ServerSocket();
         try {
             server.setReuseAddress(true);
@@ -131,7 +132,7 @@ final class JoinListener implements Closeable {
         }
     }
 
-    private static void close(Socket socket) {
+    static void close(Socket socket) {
         try {
             socket.close();
         } catch (IOException e) {
@@ -151,21 +152,43 @@ final class JoinListener implements Closeable {
     }
 
     private void dispatch(Socket socket) {
-        IpAddress source = IpAddress.of(socket.getInetAddress());
-        Socket oldest = pending.add(socket, JoinLimiter.source(source));
+        long deadlineNanos = track(socket);
+        Thread.ofVirtual()
+                .name("join-" + socket.getInetAddress().getHostAddress())
+                .start(() -> serve(socket, deadlineNanos));
+    }
+
+    @Override
+    public boolean dial(InetAddress address, int port, byte[] greeting) throws IOException {
+        try (Socket socket = TcpJoinConnection.connect(address, port)) {
+            if (server.isClosed()) {
+                throw new IOException("the node is stopping");
+            }
+            socket.getOutputStream().write(greeting);
+            return serve(socket, track(socket));
+        }
+    }
+
+    /// Subjects a new connection to the limits, and returns its deadline.
+    private long track(Socket socket) {
+        Socket oldest =
+                pending.add(socket, JoinLimiter.source(IpAddress.of(socket.getInetAddress())));
         if (oldest != null) {
             close(oldest);
         }
         long deadlineNanos =
                 System.nanoTime() + TimeUnit.SECONDS.toNanos(JoinResponder.TIMEOUT_SECONDS);
         connections.put(socket, deadlineNanos);
-        Thread.ofVirtual().name("join-" + source).start(() -> serve(socket, source, deadlineNanos));
+        return deadlineNanos;
     }
 
-    private void serve(Socket socket, IpAddress source, long deadlineNanos) {
+    /// Returns false if the peer has closed the connection without sending anything.
+    @CanIgnoreReturnValue
+    private boolean serve(Socket socket, long deadlineNanos) {
+        IpAddress source = IpAddress.of(socket.getInetAddress());
         try (socket;
                 JoinResponder responder = handler.responder()) {
-            new Exchange(socket, responder, source, deadlineNanos).run();
+            return new Exchange(socket, responder, source, deadlineNanos).run();
         } catch (IOException e) {
             logFailure(source, e.getMessage());
         } catch (UncheckedIOException e) {
@@ -174,6 +197,7 @@ final class JoinListener implements Closeable {
             pending.remove(socket);
             connections.remove(socket);
         }
+        return true;
     }
 
     private void logFailure(IpAddress source, @Nullable String reason) {
@@ -198,7 +222,7 @@ final class JoinListener implements Closeable {
             this.deadlineNanos = deadlineNanos;
         }
 
-        void run() throws IOException {
+        boolean run() throws IOException {
             responder.limit(this::isWithinRate);
             InputStream in = socket.getInputStream();
             byte[] chunk = new byte[CHUNK];
@@ -211,7 +235,7 @@ final class JoinListener implements Closeable {
                 socket.setSoTimeout((int) millis);
                 int read = in.read(chunk);
                 if (read < 0 && !began) {
-                    return; // a test of the port, as by a peer's `doctor`, is no failed join
+                    return false; // a test of the port, as by a peer's `doctor`, is no failed join
                 }
                 began = true;
                 List<JoinStep> steps =
@@ -221,6 +245,7 @@ final class JoinListener implements Closeable {
                 execute(steps.iterator());
                 finished |= read < 0;
             }
+            return true;
         }
 
         private boolean isWithinRate(boolean newest) {

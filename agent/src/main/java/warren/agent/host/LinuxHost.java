@@ -289,8 +289,14 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public Closeable listen(int port, JoinHandler handler) throws IOException {
+    public JoinPort listen(int port, JoinHandler handler) throws IOException {
         return JoinListener.start(port, handler);
+    }
+
+    @Override
+    public @Nullable JoinConnection awaitIssuer(int port, byte[] greeting, Duration timeout)
+            throws IOException {
+        return new IssuerListener(JoinListener.bind(port), greeting).await(timeout);
     }
 
     @Override

@@ -17,20 +17,26 @@ final class TcpJoinConnection implements JoinConnection {
     private static final int CONNECT_MILLIS = 3000;
     private static final int CHUNK = 16 << 10;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final byte[] chunk = new byte[CHUNK];
     private final long deadlineNanos =
             System.nanoTime() + TimeUnit.SECONDS.toNanos(JoinResponder.TIMEOUT_SECONDS);
 
-    private TcpJoinConnection() {}
+    TcpJoinConnection(Socket connected) {
+        this.socket = connected;
+    }
 
     static TcpJoinConnection open(InetAddress address, int port) throws IOException {
-        TcpJoinConnection connection = new TcpJoinConnection();
+        return new TcpJoinConnection(connect(address, port));
+    }
+
+    static Socket connect(InetAddress address, int port) throws IOException {
+        Socket socket = new Socket();
         try {
-            connection.socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
-            return connection;
+            socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
+            return socket;
         } catch (IOException e) {
-            connection.close();
+            socket.close();
             throw e;
         }
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.feature.Feature;
 import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
@@ -32,6 +33,8 @@ import warren.control.NewInvitation;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.api.Diagnosis;
+import warren.control.api.DialRequest;
+import warren.control.api.InvitationDetail;
 import warren.control.api.Routes;
 
 /// Issues invitations and decides who may redeem them. One lock serialises all decisions.
@@ -46,8 +49,11 @@ public final class Invitations implements InvitationIssuer, Feature {
     private final GossipLoop gossip;
     private final Supplier<List<HostPort>> localSeeds;
     private final InvitationTable table;
+    private final InvitationDialer dialer;
 
-    public Invitations(NodeCore core, Supplier<List<HostPort>> localSeeds) throws IOException {
+    public Invitations(NodeCore core, Supplier<List<HostPort>> localSeeds, InvitationDialer dialer)
+            throws IOException {
+        this.dialer = dialer;
         this.host = core.host();
         this.core = core;
         this.gossip = core.gossip();
@@ -58,11 +64,36 @@ public final class Invitations implements InvitationIssuer, Feature {
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.INVITATIONS, _ -> list());
-        registry.addRoute(Routes.CREATE_INVITATION, this::create);
+        registry.addRoute(
+                Routes.CREATE_INVITATION,
+                request -> new InvitationDetail(create(request, null), natWarning()));
+        registry.addRoute(Routes.CREATE_DIALED_INVITATION, this::createDialed);
         registry.addRoute(Routes.REVOKE_INVITATION, this::revoke);
     }
 
-    private synchronized NewInvitation create(InviteRequest request) throws IOException {
+    private InvitationDetail createDialed(DialRequest request) throws IOException {
+        HostPort target = dialer.parseTarget(request.dial());
+        NewInvitation created = create(new InviteRequest(request.ttlSeconds(), 1), target);
+        dialHolders();
+        return new InvitationDetail(created, List.of());
+    }
+
+    /// An operator who has configured an endpoint or an entry point has made this node reachable.
+    private List<String> natWarning() {
+        if (core.map().get().paths().nat() == null
+                || !core.settings().current().endpoints().isEmpty()
+                || gossip.view().own().entryPoint() != null) {
+            return List.of();
+        }
+        return List.of(
+                "this node is behind NAT, so a host outside can use this invitation only if TCP port "
+                        + core.config().joinPort()
+                        + " is forwarded here. Otherwise invite from a public member, or use `warren invite --dial HOST`");
+    }
+
+    /// @param target the host to dial; null if the holder connects
+    private synchronized NewInvitation create(InviteRequest request, @Nullable HostPort target)
+            throws IOException {
         long ttl =
                 Objects.requireNonNullElse(
                         request.ttlSeconds(), InviteRequest.DEFAULT_TTL.toSeconds());
@@ -77,6 +108,10 @@ public final class Invitations implements InvitationIssuer, Feature {
         IssuedInvitation entry =
                 new IssuedInvitation(
                         id, now, now + ttl, uses, evictionHash(gossip.keyring()), List.of(), null);
+        if (target != null) {
+            invitation = invitation.asDialed();
+            dialer.add(id, target); // dropped at the next poll if the invitation is not saved
+        }
         table.add(entry);
         String expires = entry.status().expires();
         LOG.log(
@@ -135,6 +170,11 @@ public final class Invitations implements InvitationIssuer, Feature {
         if (!table.entries().isEmpty()) {
             table.refresh(evictionHash(gossip.keyring()));
         }
+    }
+
+    /// Starts the attempts that are due for invitations with `--dial`.
+    public synchronized void dialHolders() {
+        dialer.poll(table::find);
     }
 
     @Override

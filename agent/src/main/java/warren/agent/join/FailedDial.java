@@ -43,6 +43,8 @@ public record FailedDial(
         AGENT_STOPPED,
         /// A proxy, TLS or HTTP has failed. The error is a [DialException] that says how.
         WEBSOCKET,
+        /// The issuer, which should open the connection, has not done so.
+        NOT_DIALED,
         UNRESOLVED,
         REFUSED,
         /// A timeout, or an ICMP error that a dead host and a firewall can both cause.
@@ -71,7 +73,7 @@ public record FailedDial(
     public static JoinConnection connect(JoinAddress.Target target, Host host) throws IOException {
         try {
             return BusySignal.watch(target.dialer().dial(host));
-        } catch (DialException e) {
+        } catch (DialException | Classified e) {
             throw e;
         } catch (IOException e) {
             Cause cause =

@@ -4,12 +4,15 @@ package warren.agent.join;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
+import warren.cluster.join.Invitation;
+import warren.cluster.join.InvitationId;
 import warren.cluster.node.HostPort;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
@@ -52,6 +55,32 @@ public sealed interface JoinAddress {
         @Override
         public String toString() {
             return at.toString();
+        }
+    }
+
+    /// This host's own join port, to which the issuer of an invitation connects.
+    record Inbound(int port, InvitationId invitation) implements JoinAddress {
+        /// Longer than any pause between the issuer's attempts.
+        public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+        @Override
+        public List<Target> resolve() {
+            return List.of(new Target(toString(), null, this::accept));
+        }
+
+        private JoinConnection accept(Host host) throws IOException {
+            JoinConnection issuer =
+                    host.awaitIssuer(port, Invitation.greeting(invitation), TIMEOUT);
+            if (issuer == null) {
+                throw FailedDial.Cause.NOT_DIALED.error(
+                        "no connection from the issuer in " + TIMEOUT.toSeconds() + " s");
+            }
+            return issuer;
+        }
+
+        @Override
+        public String toString() {
+            return "TCP port " + port + " of this host";
         }
     }
 

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,10 +19,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinHandler;
+import warren.agent.host.JoinPort;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MemberListener;
 import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
+import warren.cluster.join.Invitation;
+import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
@@ -63,7 +68,9 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     private final Map<NodeId, Long> evictedCallers = new ConcurrentHashMap<>();
 
     /// The listener on the join port; null while it is not open.
-    private @Nullable Closeable socket;
+    private volatile @Nullable JoinPort socket;
+
+    private boolean closed;
 
     /// Why the port could not be opened.
     private volatile @Nullable Diagnosis listenProblem;
@@ -87,7 +94,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     /// Opens the join port unless it is open. The node also runs without it: another program may
     /// have taken it while the agent was stopped.
     public synchronized void open(int port) {
-        if (socket != null) {
+        if (socket != null || closed) {
             return;
         }
         try {
@@ -101,11 +108,30 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     /// Closes the port permanently: a later [#open] does nothing.
     @Override
     public synchronized void close() throws IOException {
-        Closeable last = socket;
-        socket = () -> {};
+        JoinPort last = socket;
+        socket = null;
+        closed = true;
         if (last != null) {
             last.close();
         }
+    }
+
+    /// Connects to the holder of an invitation, at the first of its addresses that accepts. See
+    /// [JoinPort#dial].
+    public boolean dialHolder(HostPort holder, InvitationId id) throws IOException {
+        JoinPort port = socket;
+        if (port == null) {
+            throw new IOException("this node's join port is not open");
+        }
+        IOException failure = new UnknownHostException(holder.host());
+        for (InetAddress address : InetAddress.getAllByName(holder.host())) {
+            try {
+                return port.dial(address, holder.port(), Invitation.greeting(id));
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw failure;
     }
 
     /// The token with which others join. It lists this node's endpoints first, then those of other
@@ -183,9 +209,9 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         long nowNanos = host.nanoTime();
         evictedCallers.values().removeIf(at -> nowNanos - at > EVICTED_RETENTION_NANOS);
         List<Diagnosis> problems = new ArrayList<>();
-        Diagnosis closed = listenProblem;
-        if (closed != null) {
-            problems.add(closed);
+        Diagnosis notListening = listenProblem;
+        if (notListening != null) {
+            problems.add(notListening);
         }
         if (gossip.peerEpochs().isSoughtByUnknownNode() && hasCreatedClusterWithSecretFile()) {
             problems.add(MemberProblems.secondCluster());

@@ -44,6 +44,11 @@ final class JoinCause {
                     "if the member is behind NAT, as a cloud VM is, add `--via PUBLIC_HOST`,"
                             + " or run `warren endpoint --set PUBLIC_HOST` there and create a new invitation");
 
+    private static final Remedy LET_MEMBER_DIAL =
+            Remedy.of(
+                    "if the member accepts no connections but this host does, create an invitation there that dials this host",
+                    "warren invite --dial THIS_HOST");
+
     private record Row(String summary, List<Remedy> remedies) {
         Row(String summary, Remedy... remedies) {
             this(summary, List.of(remedies));
@@ -162,9 +167,11 @@ final class JoinCause {
         String member = invited ? "the invitation's issuer" : "the member";
         String silence = invited ? member + " did not answer" : "no member answered";
         String port =
-                dial.seed() instanceof JoinAddress.Tcp tcp
-                        ? "TCP port " + tcp.at().port()
-                        : "the port of " + dial.seed();
+                switch (dial.seed()) {
+                    case JoinAddress.Tcp tcp -> "TCP port " + tcp.at().port();
+                    case JoinAddress.Inbound inbound -> "TCP port " + inbound.port();
+                    case JoinAddress.WebSocket entryPoint -> "the port of " + entryPoint;
+                };
         return switch (dial.cause()) {
             case BUSY ->
                     new Row(
@@ -213,6 +220,16 @@ final class JoinCause {
                     new Row(
                             dial.isSilent() ? silence : "the connection to the entry point failed",
                             EntryDialing.joinRemedies(List.of(dial.error())));
+            case NOT_DIALED ->
+                    new Row(
+                            "the invitation's issuer did not connect to this host",
+                            Remedy.of(
+                                    "allow inbound connections to "
+                                            + port
+                                            + " in this host's firewall and security group"),
+                            Remedy.of(
+                                    "on the issuer, check that the invitation is open, and that `--dial` named this host",
+                                    "warren invite list; journalctl -u warren | grep dial"));
             case UNRESOLVED ->
                     new Row(
                             "this host cannot resolve the member's name",
@@ -270,6 +287,9 @@ final class JoinCause {
                 .filter(it -> it.cause() != Cause.NO_COMMON_IP_VERSION)
                 .allMatch(JoinCause::isPrivate)) {
             remedies.add(USE_PUBLIC_ADDRESS);
+        }
+        if (dials.stream().anyMatch(JoinCause::isPrivate)) {
+            remedies.add(LET_MEMBER_DIAL);
         }
         if (dials.stream().noneMatch(it -> it.seed() instanceof JoinAddress.WebSocket)) {
             remedies.add(USE_WEBSOCKET);

@@ -12,12 +12,14 @@ import warren.agent.feature.Feature;
 import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.host.Host;
+import warren.agent.invitation.InvitationDialer;
 import warren.agent.invitation.Invitations;
 import warren.agent.join.JoinServer;
 import warren.agent.join.PendingPeerDialer;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MemberListener;
 import warren.agent.reconcile.RecordPublisher;
+import warren.cluster.join.InvitationId;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.HostPort;
 import warren.control.Token;
@@ -32,7 +34,8 @@ final class JoinFeature implements Feature {
     private final RecordPublisher publisher;
     private final PendingPeerDialer pendingDialer;
 
-    JoinFeature(NodeCore core, RecordPublisher publisher, MemberListener listener)
+    JoinFeature(
+            NodeCore core, RecordPublisher publisher, MemberListener listener, RepeatedJoin rejoin)
             throws IOException {
         this.core = core;
         this.publisher = publisher;
@@ -40,7 +43,8 @@ final class JoinFeature implements Feature {
         GossipLoop gossip = core.gossip();
         Supplier<@Nullable Diagnosis> exclusion = core.rejoiner()::exclusion;
         pendingDialer = new PendingPeerDialer(host, gossip, core.rejoiner());
-        invitations = new Invitations(core, publisher::localSeeds);
+        var dialer = new InvitationDialer(core, this::dialHolder, rejoin::connectTo);
+        invitations = new Invitations(core, publisher::localSeeds, dialer);
         server = new JoinServer(host, core.saved(), gossip, exclusion, listener, invitations);
     }
 
@@ -53,6 +57,10 @@ final class JoinFeature implements Feature {
         registry.addFindings(Check.MEMBER, pendingDialer::problems);
     }
 
+    private boolean dialHolder(HostPort holder, InvitationId id) throws IOException {
+        return server.dialHolder(holder, id);
+    }
+
     private JoinToken token() throws IOException {
         List<HostPort> fallbacks = new ArrayList<>(publisher.localSeeds());
         // The first seed is the address given to `join --via`, if any.
@@ -60,10 +68,13 @@ final class JoinFeature implements Feature {
         return server.token(fallbacks);
     }
 
-    /// Expires invitations, reopens the join port and dials the peers that have yet to migrate.
+    /// Expires invitations, reopens the join port, and dials the holders of invitations and the
+    /// peers
+    /// that have yet to migrate.
     void poll() {
         invitations.poll();
         server.open(core.config().joinPort());
+        invitations.dialHolders();
         pendingDialer.poll();
     }
 }

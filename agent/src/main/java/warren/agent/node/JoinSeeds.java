@@ -9,6 +9,7 @@ import warren.agent.config.AgentConfig;
 import warren.agent.join.JoinAddress;
 import warren.agent.problem.Refusal;
 import warren.agent.websocket.EntryDialing;
+import warren.cluster.join.Invitation;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.HostPort;
 import warren.control.RefusedException;
@@ -37,6 +38,15 @@ record JoinSeeds(List<JoinAddress> addresses) {
             throw Refusal.of("a secret file names no member", "add `--via HOST`");
         }
         return of(via, config.joinPort(), List.of(), null, EntryDialing.proxies(config));
+    }
+
+    /// For an invitation whose issuer opens the connections.
+    static JoinSeeds inbound(@Nullable String via, Invitation invitation, AgentConfig config)
+            throws RefusedException {
+        if (via != null) {
+            throw Refusal.of("the issuer of this invitation connects to this host", "omit --via");
+        }
+        return new JoinSeeds(List.of(new JoinAddress.Inbound(config.joinPort(), invitation.id())));
     }
 
     private static JoinSeeds of(

@@ -105,7 +105,6 @@ final class NodeComponents {
                 new DeviceFeature(
                         core, dataPlane.gateway, dataPlane.names, attachments, reconciler);
         clock = new ClockWatch(host, dataPlane.keyRotation::clockWentBack);
-        joins = new JoinFeature(core, dataPlane.publisher, new Listener());
         secretRotator =
                 new SecretRotator(
                         host,
@@ -115,6 +114,7 @@ final class NodeComponents {
                         services.secretRotation().orElse(null));
         BooleanSupplier overlap = () -> services.allowOverlap() || files.isOverlapAllowed();
         repeatedJoin = new RepeatedJoin(core, reconciler, new SameSettings(core, overlap));
+        joins = new JoinFeature(core, dataPlane.publisher, new Listener(), repeatedJoin);
         routes = new RouteHealth(host, cluster, overlap);
         report = new StatusReport(core, dataPlane.paths, secretRotator, reconciler::observePeers);
         var checks = new HostChecks(core, registry, dataPlane.webSockets::entryFailures);

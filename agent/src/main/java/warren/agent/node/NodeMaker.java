@@ -170,7 +170,10 @@ final class NodeMaker {
         Keys keys = new Keys(redeemer.identity(), host.random());
         // Reject a bad name or endpoint before it costs a use. Any secret tag will do for that.
         content(settings(request, invitation.seeds(), null), keys, invitation.cluster(), 1);
-        JoinSeeds seeds = seeds(request, invitation.seeds(), invitation.entryPoint());
+        JoinSeeds seeds =
+                invitation.isDialed()
+                        ? JoinSeeds.inbound(request.via(), invitation, config)
+                        : seeds(request, invitation.seeds(), invitation.entryPoint());
         Redeemer.Redeemed redeemed =
                 redeemer.redeem(
                         seeds.addresses(),

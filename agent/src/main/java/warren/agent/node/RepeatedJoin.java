@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.feature.NodeCore;
@@ -29,18 +31,23 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.JoinRequest;
 import warren.control.RefusedException;
+import warren.control.api.RefusalDetail;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 
 /// `warren join` on a member of that cluster. Reconnects it at the addresses of the invitation or
 /// token, with the node's own secrets, so an invitation is not used up. Blocks the calling thread.
 record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings) {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /// @param issuer null for a token
+    /// @param dialed whether the issuer connects to this node
     private record Target(
             ClusterId cluster,
             List<HostPort> seeds,
             @Nullable WebSocketUrl entryPoint,
-            @Nullable NodeId issuer) {}
+            @Nullable NodeId issuer,
+            boolean dialed) {}
 
     /// Returns false if the request is for another cluster. Unless `ifNeeded`, it also does for a
     /// token that leads to no missing peer.
@@ -58,7 +65,11 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
                 JoinSeeds.of(request.via(), target.seeds(), target.entryPoint(), proxies)
                         .without(Rejoiner.addresses(core.gossip().view().own()));
         NodeId issuer = target.issuer();
-        if (issuer != null) {
+        if (issuer != null && target.dialed() && ifNeeded) {
+            confirm(request, new JoinSeeds(List.of()));
+        } else if (issuer != null && target.dialed()) {
+            awaitIssuer(request, issuer);
+        } else if (issuer != null) {
             withInvitation(request, seeds, issuer);
         } else if (ifNeeded) {
             confirm(request, seeds);
@@ -90,6 +101,31 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
             }
         }
         core.rejoiner().requireMember();
+    }
+
+    /// The issuer notices that it has dialed a member, and reconnects itself.
+    private void awaitIssuer(JoinRequest request, NodeId issuer) throws IOException {
+        settings.require(request);
+        core.rejoiner().requireMember();
+        BooleanSupplier connected =
+                () -> issuer.equals(core.self()) || alivePeers().contains(issuer);
+        if (!core.host().await(connected, POLL_NANOS, JoinAddress.Inbound.TIMEOUT.toNanos())) {
+            throw RefusalDetail.of(
+                            "cannot reconnect: the invitation's issuer did not connect to this node")
+                    .because("this node is already a member of that cluster")
+                    .fix(
+                            "open TCP port "
+                                    + core.config().joinPort()
+                                    + " of this host, and check that the issuer's agent runs")
+                    .fix("if this only repeats an earlier join, add `--if-needed`")
+                    .asRetryable()
+                    .exception();
+        }
+    }
+
+    /// Runs the join exchange with the member at an address, and remembers that address.
+    void connectTo(HostPort member) throws IOException {
+        connect(new JoinSeeds(JoinAddress.tcp(List.of(member))), null);
     }
 
     private void withInvitation(JoinRequest request, JoinSeeds seeds, NodeId issuer)
@@ -126,11 +162,12 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
                     invitation.cluster(),
                     invitation.seeds(),
                     invitation.entryPoint(),
-                    invitation.issuer().id());
+                    invitation.issuer().id(),
+                    invitation.isDialed());
         }
         JoinToken token = NodeMaker.token(text);
         token.secret().destroy();
-        return new Target(token.cluster(), token.seeds(), null, null);
+        return new Target(token.cluster(), token.seeds(), null, null, false);
     }
 
     private boolean isAnyPeerMissing() {

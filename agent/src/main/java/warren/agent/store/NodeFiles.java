@@ -70,6 +70,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `cni`             | empty; exists if CNI is enabled             | `cni enable`            |
 /// | `allow-overlap`   | empty; exists after `--allow-overlap`       | init, join              |
 /// | `invitations`     | issued invitations and their uses           | invite, redemption      |
+/// | `invitation-dials`| the hosts that invitations dial             | invite, state loop      |
 /// | `websocket.pem`   | an entry point's generated certificate      | paths loop              |
 /// | `entry-points`    | the URLs at which this node joined          | join                    |
 /// | `pending-join`    | the identity that redeemed an invitation    | join                    |
@@ -90,6 +91,7 @@ public final class NodeFiles {
     public static final String EVICTIONS = "evictions";
 
     public static final String INVITATIONS = "invitations";
+    public static final String INVITATION_DIALS = "invitation-dials";
 
     /// Outlives a failed join, so [#forget()] keeps it.
     public static final String PENDING_JOIN = "pending-join";
@@ -390,6 +392,7 @@ public final class NodeFiles {
                         RULES,
                         GRANTS,
                         INVITATIONS,
+                        INVITATION_DIALS,
                         CERTIFICATE,
                         ENTRY_POINTS,
                         INTERFACE,

@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,9 @@ public final class MemoryHost implements Host {
     private boolean dropsAgentDatagrams;
 
     private @Nullable JoinHandler joinHandler;
+    private byte @Nullable [] awaitedGreeting;
+    private @Nullable JoinConnection fromIssuer;
+    private int dials;
     private boolean losesWelcomes;
     private Duration nextDialDelay = Duration.ZERO;
     private boolean relayPortTaken;
@@ -533,13 +538,53 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public Closeable listen(int port, JoinHandler by) throws IOException {
+    public JoinPort listen(int port, JoinHandler by) throws IOException {
         if (portTaken) {
             throw new IOException("cannot listen for joins on TCP " + port + ": taken");
         }
         joinHandler = by;
         listening.run();
-        return () -> joinHandler = null;
+        return new JoinPort() {
+            @Override
+            public boolean dial(InetAddress to, int toPort, byte[] greeting) throws IOException {
+                dials++;
+                IpAddress address = IpAddress.of(to);
+                return network.reach(MemoryHost.this, address)
+                        .greet(greeting, () -> new MemoryJoin(by, address, losesWelcomes));
+            }
+
+            @Override
+            public void close() {
+                joinHandler = null;
+            }
+        };
+    }
+
+    /// How often this host has dialed the holder of an invitation.
+    public int dials() {
+        return dials;
+    }
+
+    /// Receives a connection from an issuer, and returns whether this host has waited for it.
+    private boolean greet(byte[] greeting, Supplier<JoinConnection> connection) throws IOException {
+        if (awaitedGreeting == null && joinHandler == null) {
+            throw new ConnectException("Connection refused");
+        }
+        if (!Arrays.equals(greeting, awaitedGreeting)) {
+            return false;
+        }
+        awaitedGreeting = null;
+        fromIssuer = connection.get();
+        return true;
+    }
+
+    @Override
+    public @Nullable JoinConnection awaitIssuer(int port, byte[] greeting, Duration timeout) {
+        awaitedGreeting = greeting;
+        fromIssuer = null;
+        await(() -> fromIssuer != null, Duration.ofMillis(10).toNanos(), timeout.toNanos());
+        awaitedGreeting = null;
+        return fromIssuer;
     }
 
     @Override

@@ -311,11 +311,7 @@ public final class MemoryNetwork {
     /// Connects on the underlay, or through the tunnel if `to` is a node address.
     JoinConnection dial(MemoryHost from, IpAddress to, boolean https) throws IOException {
         MemoryHost target = hosts.get(to);
-        if (target != null
-                && connected.test(from, target)
-                && connected.test(target, from)
-                && (internet == null || internet.passesTcp(from, target, https))
-                && !tcpBlocked) {
+        if (passesTcp(from, target, https)) {
             return target.accept(from.address());
         }
         MemoryHost inside = target == null ? tunnelled(from, to) : null;
@@ -323,6 +319,22 @@ public final class MemoryNetwork {
             throw new IOException("Connect timed out");
         }
         return inside.accept(from.nodeAddress());
+    }
+
+    /// The machine that a TCP connection on the underlay reaches.
+    MemoryHost reach(MemoryHost from, IpAddress to) throws IOException {
+        if (!passesTcp(from, hosts.get(to), false)) {
+            throw new IOException("Connect timed out");
+        }
+        return hosts.get(to);
+    }
+
+    private boolean passesTcp(MemoryHost from, @Nullable MemoryHost target, boolean https) {
+        return target != null
+                && connected.test(from, target)
+                && connected.test(target, from)
+                && (internet == null || internet.passesTcp(from, target, https))
+                && !tcpBlocked;
     }
 
     /// Drops VXLAN probes to a machine, as its firewall might.

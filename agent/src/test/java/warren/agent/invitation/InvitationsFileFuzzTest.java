@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.List;
+import java.util.Map;
+import warren.cluster.join.InvitationId;
+import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireWriter;
 import warren.cluster.store.StateFiles;
@@ -25,5 +28,16 @@ final class InvitationsFileFuzzTest {
         entries.forEach(IssuedInvitation::status);
         assertArrayEquals(file, InvitationsFile.encode(ISSUER, entries));
         assertEquals(List.of(), InvitationsFile.parse(new NodeId(3, 4), file));
+    }
+
+    @FuzzTest
+    void dials(byte[] body) {
+        Map<InvitationId, HostPort> targets;
+        try {
+            targets = DialsFile.parse(StateFiles.seal(DialsFile.KIND, new WireWriter().put(body)));
+        } catch (IllegalArgumentException _) {
+            return;
+        }
+        assertEquals(targets, DialsFile.parse(DialsFile.encode(targets)));
     }
 }

@@ -313,7 +313,7 @@ final class InvitationsTest {
     }
 
     private NewInvitation invite(int uses) throws IOException {
-        return api().call(Routes.CREATE_INVITATION, new InviteRequest(120L, uses));
+        return api().call(Routes.CREATE_INVITATION, new InviteRequest(120L, uses)).created();
     }
 
     private static Membership join(Agents.Agent agent, NewInvitation invitation)

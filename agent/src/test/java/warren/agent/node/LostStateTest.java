@@ -49,6 +49,7 @@ import warren.control.LeaveRequest;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Status;
+import warren.control.api.DialRequest;
 import warren.control.api.Routes;
 import warren.lab.Command;
 import warren.net.IpAddress;
@@ -180,6 +181,11 @@ class LostStateTest {
                                     new NetworkRequest("backend", null, false));
             case "invitations" ->
                     a.daemon().call(Routes.CREATE_INVITATION, new InviteRequest(null, null));
+            case "invitation-dials" ->
+                    a.daemon()
+                            .call(
+                                    Routes.CREATE_DIALED_INVITATION,
+                                    new DialRequest("192.0.2.1", null));
             case "devices.json" ->
                     a.daemon()
                             .call(

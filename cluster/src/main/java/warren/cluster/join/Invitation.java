@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.HostPort;
@@ -28,6 +29,9 @@ public final class Invitation {
     /// without entry points report it as a token from another version.
     private static final String ENTRY_POINT_PREFIX = "warren3.";
 
+    /// The prefix of an invitation whose issuer dials the holder. It has no URL.
+    private static final String DIALED_PREFIX = "warren4.";
+
     private static final int KEY_LENGTH = 32;
     private static final int CHECKSUM_LENGTH = 4;
 
@@ -37,6 +41,7 @@ public final class Invitation {
     private final byte[] key;
     private final List<HostPort> seeds;
     private final @Nullable WebSocketUrl entryPoint;
+    private final boolean dialed;
 
     Invitation(
             ClusterId cluster,
@@ -45,6 +50,17 @@ public final class Invitation {
             byte[] key,
             List<HostPort> seeds,
             @Nullable WebSocketUrl entryPoint) {
+        this(cluster, issuer, id, key, seeds, entryPoint, false);
+    }
+
+    private Invitation(
+            ClusterId cluster,
+            IdentityKey issuer,
+            InvitationId id,
+            byte[] key,
+            List<HostPort> seeds,
+            @Nullable WebSocketUrl entryPoint,
+            boolean dialed) {
         if (seeds.isEmpty() || seeds.size() > JoinToken.MAX_SEEDS) {
             throw new IllegalArgumentException("an invitation has 1 to 16 addresses");
         }
@@ -54,6 +70,7 @@ public final class Invitation {
         this.key = key;
         this.seeds = List.copyOf(seeds);
         this.entryPoint = entryPoint;
+        this.dialed = dialed;
     }
 
     /// @param id random, and never used again
@@ -66,6 +83,21 @@ public final class Invitation {
     /// @param url the issuer's WebSocket URL; null if the issuer is not an entry point
     public Invitation withEntryPoint(@Nullable WebSocketUrl url) {
         return new Invitation(cluster, issuer, id, key, seeds, url);
+    }
+
+    /// The same invitation for a holder that waits until the issuer connects to it.
+    public Invitation asDialed() {
+        return new Invitation(cluster, issuer, id, key, seeds, null, true);
+    }
+
+    public boolean isDialed() {
+        return dialed;
+    }
+
+    /// The frame with which an issuer begins each connection to the holder. It proves nothing, and
+    /// only lets the holder skip other connections. The holder then starts an exchange as usual.
+    public static byte[] greeting(InvitationId id) {
+        return JoinChannel.handshakeFrame(JoinLayout.FRAME_GREETING, id.toBytes());
     }
 
     /// Derives an invitation's preshared key from the issuer's identity. So the issuer can still
@@ -82,7 +114,8 @@ public final class Invitation {
     /// Whether the text starts like an invitation rather than a join token. The rest of the text
     /// may be damaged.
     public static boolean hasPrefix(String text) {
-        return text.strip().startsWith(PREFIX) || text.strip().startsWith(ENTRY_POINT_PREFIX);
+        return Stream.of(PREFIX, ENTRY_POINT_PREFIX, DIALED_PREFIX)
+                .anyMatch(text.strip()::startsWith);
     }
 
     /// @throws IllegalArgumentException with a message that repeats none of the text
@@ -102,8 +135,9 @@ public final class Invitation {
                     || !MessageDigest.isEqual(whole.take(CHECKSUM_LENGTH), checksum(body))) {
                 throw damaged();
             }
+            boolean dialed = text.strip().startsWith(DIALED_PREFIX);
             return new Invitation(
-                    ClusterId.of(cluster), new IdentityKey(issuer), id, key, seeds, url);
+                    ClusterId.of(cluster), new IdentityKey(issuer), id, key, seeds, url, dialed);
         } finally {
             Arrays.fill(bytes, (byte) 0);
             Arrays.fill(body, (byte) 0);
@@ -127,7 +161,8 @@ public final class Invitation {
             out.u8(url.length).put(url);
         }
         HostPortCodec.write(out, seeds);
-        return encode(entryPoint == null ? PREFIX : ENTRY_POINT_PREFIX, out.toBytes());
+        String prefix = entryPoint == null ? PREFIX : ENTRY_POINT_PREFIX;
+        return encode(dialed ? DIALED_PREFIX : prefix, out.toBytes());
     }
 
     static String encode(String prefix, byte[] body) {

@@ -23,6 +23,7 @@ final class JoinLayout {
     static final int FRAME_REDEEM = 5;
     static final int FRAME_EPOCH = 6;
     static final int FRAME_LOOKUP = 7;
+    static final int FRAME_GREETING = 8;
 
     static final int MESSAGE_PRESENT = 1;
     static final int MESSAGE_WELCOME = 2;

@@ -216,6 +216,11 @@ public final class JoinResponder implements AutoCloseable {
             onEpoch(frame, peers, steps);
             return;
         }
+        if (state == State.HELLO && frame[0] == JoinLayout.FRAME_GREETING) {
+            close(); // an issuer has dialed a host that is a member already, which is no failure
+            steps.add(new JoinStep.Done());
+            return;
+        }
         if (state == State.HELLO && frame[0] == JoinLayout.FRAME_LOOKUP) {
             ClusterSecret oldest =
                     Collections.min(secrets, Comparator.comparingInt(ClusterSecret::number));

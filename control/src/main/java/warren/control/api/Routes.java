@@ -36,7 +36,6 @@ import warren.control.Message;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.NewDevice;
-import warren.control.NewInvitation;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.ProtectedAttachRequest;
@@ -99,11 +98,17 @@ public final class Routes {
     public static final Route<Empty, Token> TOKEN = get("/v1/token", object(Token.class), QUICK);
     public static final Route<Empty, List<InvitationStatus>> INVITATIONS =
             get("/v1/invitations", array(InvitationStatus.class), QUICK);
-    public static final Route<InviteRequest, NewInvitation> CREATE_INVITATION =
+    public static final Route<InviteRequest, InvitationDetail> CREATE_INVITATION =
             post(
                     "/v1/invitations/create",
                     object(InviteRequest.class),
-                    object(NewInvitation.class),
+                    object(InvitationDetail.class),
+                    QUICK);
+    public static final Route<DialRequest, InvitationDetail> CREATE_DIALED_INVITATION =
+            post(
+                    "/v1/invitations/dial",
+                    object(DialRequest.class),
+                    object(InvitationDetail.class),
                     QUICK);
     public static final Route<RevokeRequest, InvitationStatus> REVOKE_INVITATION =
             post(
