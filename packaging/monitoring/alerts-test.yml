@@ -170,3 +170,31 @@ tests:
           - exp_labels: {severity: warning, instance: a, reason: replay}
             exp_annotations:
               summary: The tunnel of a drops 1k packets per second (replay).
+
+  - name: only long-lived invitations alert before they end
+    interval: 5m
+    input_series:
+      - {series: 'warren_invitation_expiry_seconds{instance="a", id="hour"}', values: 3600x12 stale}
+      - {series: 'warren_invitation_expiry_seconds{instance="a", id="soon"}', values: 500000x300}
+      - {series: 'warren_invitation_expiry_seconds{instance="a", id="spent"}', values: 9000000x300}
+      - {series: 'warren_invitation_uses{instance="a", id="spent"}', values: 1000x300}
+      - {series: 'warren_invitation_remaining_uses{instance="a", id="spent"}', values: 50x300}
+      - {series: 'warren_problems{instance="a", code="invitation-ended"}', values: 0 1 1}
+    alert_rule_test:
+      - {alertname: WarrenInvitationEnding, eval_time: 30m, exp_alerts: []}
+      - alertname: WarrenInvitationEnding
+        eval_time: 24h5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, id: soon}
+            exp_annotations:
+              summary: Invitation soon of a expires within a week, or is nearly used up.
+          - exp_labels: {severity: warning, instance: a, id: spent}
+            exp_annotations:
+              summary: Invitation spent of a expires within a week, or is nearly used up.
+      - {alertname: WarrenInvitationRefused, eval_time: 4m, exp_alerts: []}
+      - alertname: WarrenInvitationRefused
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, code: invitation-ended}
+            exp_annotations:
+              summary: a refuses hosts whose invitation has ended. Run `warren status` there.

@@ -47,7 +47,7 @@ groups:
           summary: "Nodes of cluster {{ $labels.cluster }} report {{ $labels.code }}. Run `warren web` to see which."
 
       - alert: WarrenProblem
-        expr: warren_problems{code!~"peer-agent-down|peer-unreachable", code!~"addresses-low|discovery-mount|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|join-failed|key-rotation-overdue|migration-pending|outdated-process|process-frozen|relay-port-closed|second-cluster|setting-ambiguous|share-empty|slow-path|trust-mismatch|unknown-label"} > 0
+        expr: warren_problems{code!~"peer-agent-down|peer-unreachable", code!~"addresses-low|discovery-mount|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|invitation-ended|join-failed|key-rotation-overdue|migration-pending|outdated-process|process-frozen|relay-port-closed|second-cluster|setting-ambiguous|share-empty|slow-path|trust-mismatch|unknown-label"} > 0
         for: 5m
         labels:
           severity: warning
@@ -55,7 +55,7 @@ groups:
           summary: "{{ $labels.instance }} reports {{ $labels.code }}. Run `warren status` there for the remedy."
 
       - alert: WarrenAdvisory
-        expr: warren_problems{code=~"addresses-low|discovery-mount|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|join-failed|key-rotation-overdue|migration-pending|outdated-process|process-frozen|relay-port-closed|second-cluster|setting-ambiguous|share-empty|slow-path|trust-mismatch|unknown-label", code!="addresses-low"} > 0
+        expr: warren_problems{code=~"addresses-low|discovery-mount|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|invitation-ended|join-failed|key-rotation-overdue|migration-pending|outdated-process|process-frozen|relay-port-closed|second-cluster|setting-ambiguous|share-empty|slow-path|trust-mismatch|unknown-label", code!="addresses-low", code!="invitation-ended"} > 0
         for: 1h
         labels:
           severity: info
@@ -78,6 +78,22 @@ groups:
           severity: info
         annotations:
           summary: "A network of cluster {{ $labels.cluster }} is nearly full. Run `warren status` to see which."
+
+      # `for` skips short-lived invitations, which are not in a launch template.
+      - alert: WarrenInvitationEnding
+        expr: warren_invitation_expiry_seconds - time() < 7 * 86400 or warren_invitation_remaining_uses / warren_invitation_uses <= 0.1
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: "Invitation {{ $labels.id }} of {{ $labels.instance }} expires within a week, or is nearly used up."
+
+      - alert: WarrenInvitationRefused
+        expr: warren_problems{code="invitation-ended"} > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses hosts whose invitation has ended. Run `warren status` there."
 
       - alert: WarrenTunnelDrops
         expr: rate(warren_tunnel_dropped_packets_total[5m]) > 100

@@ -9,7 +9,9 @@ import java.util.stream.Collectors;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
+import warren.control.api.CancelledInvitation;
 import warren.control.api.Remedy;
+import warren.control.api.Removal;
 import warren.control.api.Routes;
 import warren.control.text.UserText;
 
@@ -47,8 +49,9 @@ final class EvictCommand {
         var route = arguments.has(FORCE) ? Routes.FORCE_EVICT : Routes.EVICT;
         NodeRef evicted = console.agent().call(route, new NodeRequest(wanted));
         SecretStatus status = new SecretProgress(console, json).await(seconds);
+        List<CancelledInvitation> cancelled = CancelledInvitations.byEviction(evicted, console);
         if (json) {
-            console.out().println(status.jsonText());
+            console.out().println(new Removal(status, cancelled).jsonText());
         } else {
             console.out().println("evicted " + evicted.name() + " (" + evicted.id() + ")");
             if (!status.waiting().isEmpty()) {
@@ -66,6 +69,7 @@ final class EvictCommand {
                     "if this node really was evicted, the cluster ignores this eviction, and `warren status` here stops reporting `evicted`",
                     Remedy.of("check the result on a node that you trust", "warren peers"));
         }
+        CancelledInvitations.warn(cancelled, console);
         SecretLockouts.warnAfterRotation(console);
         warnOfForgotten(console);
         return Exit.DONE;

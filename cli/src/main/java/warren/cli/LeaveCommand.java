@@ -8,10 +8,13 @@ import java.util.stream.Stream;
 import warren.control.ContainerStatus;
 import warren.control.ControlClient;
 import warren.control.DeviceStatus;
+import warren.control.InvitationStatus;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
+import warren.control.api.CancelledInvitation;
 import warren.control.api.Outcome;
 import warren.control.api.Remedy;
+import warren.control.api.Removal;
 import warren.control.api.Routes;
 
 /// `warren leave`: ends this machine's membership. It can join again, as a new node.
@@ -38,14 +41,16 @@ final class LeaveCommand {
                         .collect(Collectors.joining(", "));
         String devices = force ? deviceNames(console) : "";
         EntryPointWarnings.warnOfRemoval(null, console);
+        List<InvitationStatus> open = CancelledInvitations.open(console);
         var request = new LeaveRequest(force);
         Outcome<Membership> outcome =
                 arguments.has(Option.IF_NEEDED)
                         ? console.callFor(Option.IF_NEEDED, Routes.LEAVE_IF_NEEDED, request)
                         : console.agent().call(Routes.LEAVE, request);
         Membership left = outcome.get();
+        List<CancelledInvitation> cancelled = CancelledInvitations.byLeave(left, open);
         if (arguments.has(Option.JSON)) {
-            console.out().println(outcome.jsonText());
+            console.out().println(new Removal(outcome, cancelled).jsonText());
         } else if (outcome.isUnchanged()) {
             console.out().println("This machine is not a node.");
         } else {
@@ -56,6 +61,7 @@ final class LeaveCommand {
                 console.out().println("deleted devices: " + devices);
             }
         }
+        CancelledInvitations.warn(cancelled, console);
         if (left.peersUnreached()) {
             console.warn(
                     "this node left, but reached no peer",

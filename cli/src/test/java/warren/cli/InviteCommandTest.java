@@ -19,8 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.Finding;
 import warren.control.InvitationStatus;
+import warren.control.Membership;
+import warren.control.Message;
 import warren.control.NewInvitation;
+import warren.control.NodeRef;
 import warren.control.Problem;
+import warren.control.api.CancelledInvitation;
 import warren.control.api.InvitationDetail;
 
 final class InviteCommandTest {
@@ -77,6 +81,29 @@ final class InviteCommandTest {
         assertEquals("", run(Exit.DONE, "invite rm ab"));
         assertEquals("", run(Exit.DONE, "invite revoke ab"));
         assertTrue(err.toString(UTF_8).contains("keep their access: cd"));
+    }
+
+    @Test
+    void leaveAndEvictNameTheInvitationsThatTheyCancel() throws Exception {
+        var open = new InvitationStatus("ab", "open", EXPIRES, 3, List.of("cd"));
+        var used = new InvitationStatus("ef", "used", EXPIRES, 1, List.of("cd"));
+        agent.answer("/v1/invitations", 200, Message.jsonText(List.of(open, used)));
+        agent.answer("/v1/leave", 200, new Membership("c", "n", "web", "i", "a").jsonText());
+        String cancelled =
+                Message.jsonText(List.of(new CancelledInvitation("ab", "web", EXPIRES, 2)));
+        agent.answer("/v1/invitations/cancelled", 200, cancelled);
+        agent.answer("/v1/evict", 200, new NodeRef("db", "cd").jsonText());
+        agent.answer("/v1/secret", 200, "{\"epoch\":2,\"alive\":1,\"ready\":1}");
+
+        for (String command : List.of("leave", "evict db --yes")) {
+            err.reset();
+            assertTrue(
+                    run(Exit.DONE, command + " --json")
+                            .contains("\"cancelledInvitations\":" + cancelled));
+            assertTrue(
+                    err.toString(UTF_8).contains("ab from web, which had 2 uses left"),
+                    () -> err.toString(UTF_8));
+        }
     }
 
     @ParameterizedTest

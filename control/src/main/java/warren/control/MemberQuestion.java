@@ -36,7 +36,10 @@ public record MemberQuestion(Ask ask, String node, @Nullable String target, @Nul
         RULES,
 
         /// Which network the receiver's container `target` uses, if Warren has not attached it.
-        PLACEMENT
+        PLACEMENT,
+
+        /// The receiver's invitations that the eviction of `node` cancels.
+        INVITATIONS
     }
 
     /// A request for the receiver itself.

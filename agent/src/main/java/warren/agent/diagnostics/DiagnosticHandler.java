@@ -31,7 +31,8 @@ record DiagnosticHandler(
         PathMatrix matrix,
         PortInspector ports,
         Placements placements,
-        RuleList ruleList) {
+        RuleList ruleList,
+        CancelledInvitations invitations) {
     /// How long to wait for the response to a request that is forwarded for another member.
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(800);
 
@@ -73,6 +74,7 @@ record DiagnosticHandler(
             case PATHS -> matrix.handle(target).json();
             case ACCESS -> ports.handle(request.node(), target).json();
             case RULES -> Message.json(ruleList.handle(target));
+            case INVITATIONS -> Message.json(invitations.handle(request.node()));
             case KNOCK -> {
                 Member peer = client.find(request.node());
                 yield peer == null ? null : encode(joinPort.connectTo(peer, target));

@@ -2,6 +2,8 @@
 package warren.agent.diagnostics;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.Admissions;
@@ -37,6 +39,8 @@ import warren.agent.member.GossipLoop;
 import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
 import warren.agent.websocket.EntryDialing;
+import warren.cluster.node.NodeId;
+import warren.control.api.CancelledInvitation;
 import warren.control.api.DoctorDetail;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
@@ -49,6 +53,7 @@ public final class DiagnosticsFeature implements Feature {
     private final StatusReport report;
     private final NodeMetrics metrics;
     private final RuleList ruleList;
+    private final CancelledInvitations invitations;
     private final PathExplainer explainer;
     private final PathPing ping;
     private final PathMatrix matrix;
@@ -65,7 +70,8 @@ public final class DiagnosticsFeature implements Feature {
             FastPathStep fastPath,
             DeviceChecks devices,
             Supplier<Admissions> admissions,
-            DockerEngine docker) {
+            DockerEngine docker,
+            Function<NodeId, List<CancelledInvitation>> cancelledInvitations) {
         Host host = core.host();
         GossipLoop gossip = core.gossip();
         this.map = core.map();
@@ -79,6 +85,7 @@ public final class DiagnosticsFeature implements Feature {
         var targets = new TargetResolver(map, gossip, names);
         var ports = new PortChecks(targets, client, ownPorts);
         this.ruleList = new RuleList(host, map, names, client);
+        this.invitations = new CancelledInvitations(client, cancelledInvitations);
         PathEndInspector inspector = new PathEndInspector(host, map, paths, hostChecks, devices);
         var placements = new Placements(client, targets, docker::placement);
         PeerTester tester = new PeerTester(core, paths, client, core.config().tunnelPort());
@@ -102,7 +109,8 @@ public final class DiagnosticsFeature implements Feature {
                         matrix,
                         ownPorts,
                         placements,
-                        ruleList);
+                        ruleList,
+                        invitations);
         var entryPoint = new EntryPointCheck(host, client, EntryDialing.proxies(core.config()));
         this.doctor =
                 new Doctor(
@@ -121,6 +129,8 @@ public final class DiagnosticsFeature implements Feature {
         registry.addRoute(Routes.PEERS, _ -> report.peers());
         registry.addRoute(Routes.ADDRESSES, _ -> new AddressTable(map.get()).report(true));
         registry.addRoute(Routes.RULES, _ -> ruleList.collect());
+        registry.addRoute(
+                Routes.CANCELLED_INVITATIONS, request -> invitations.collect(request.node()));
         registry.addRoute(Routes.WHY, explainer::why);
         registry.addRoute(Routes.MATRIX, matrix::collect);
         registry.addRoute(Routes.PING, request -> ping.ping(request.node()));

@@ -4,11 +4,13 @@ package warren.agent.invitation;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
 import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
@@ -16,6 +18,8 @@ import warren.agent.host.Host;
 import warren.agent.join.Rejoiner;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Keyring;
+import warren.agent.metrics.Metric;
+import warren.agent.metrics.Scrape;
 import warren.agent.problem.Refusal;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
@@ -32,6 +36,7 @@ import warren.control.InviteRequest;
 import warren.control.NewInvitation;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
+import warren.control.api.CancelledInvitation;
 import warren.control.api.Diagnosis;
 import warren.control.api.DialRequest;
 import warren.control.api.InvitationDetail;
@@ -40,6 +45,22 @@ import warren.control.api.Routes;
 /// Issues invitations and decides who may redeem them. One lock serialises all decisions.
 public final class Invitations implements InvitationIssuer, Feature {
     private static final Logger LOG = System.getLogger(Invitations.class.getName());
+
+    private static final Metric EXPIRY_SECONDS =
+            Metric.of(
+                    "warren_invitation_expiry_seconds",
+                    "Unix time at which the open invitation expires",
+                    "id");
+    private static final Metric USES =
+            Metric.of(
+                    "warren_invitation_uses",
+                    "Nodes that the open invitation admits in total",
+                    "id");
+    private static final Metric REMAINING_USES =
+            Metric.of(
+                    "warren_invitation_remaining_uses",
+                    "Nodes that the open invitation can still admit",
+                    "id");
 
     /// Time servers may step the clock back by this much without suspending invitations.
     private static final long CLOCK_TOLERANCE_SECONDS = 60;
@@ -50,12 +71,14 @@ public final class Invitations implements InvitationIssuer, Feature {
     private final Supplier<List<HostPort>> localSeeds;
     private final InvitationTable table;
     private final InvitationDialer dialer;
+    private final RefusedAttempts refused;
 
     public Invitations(NodeCore core, Supplier<List<HostPort>> localSeeds, InvitationDialer dialer)
             throws IOException {
         this.dialer = dialer;
         this.host = core.host();
         this.core = core;
+        this.refused = new RefusedAttempts(host);
         this.gossip = core.gossip();
         this.localSeeds = localSeeds;
         this.table = new InvitationTable(host, core.files().directory(), core.self());
@@ -69,6 +92,8 @@ public final class Invitations implements InvitationIssuer, Feature {
                 request -> new InvitationDetail(create(request, null), natWarning()));
         registry.addRoute(Routes.CREATE_DIALED_INVITATION, this::createDialed);
         registry.addRoute(Routes.REVOKE_INVITATION, this::revoke);
+        registry.addFindings(Check.MEMBER, refused::problems);
+        registry.addMetrics(this::addMetrics);
     }
 
     private InvitationDetail createDialed(DialRequest request) throws IOException {
@@ -113,6 +138,7 @@ public final class Invitations implements InvitationIssuer, Feature {
             dialer.add(id, target); // dropped at the next poll if the invitation is not saved
         }
         table.add(entry);
+        refused.acknowledge();
         String expires = entry.status().expires();
         LOG.log(
                 Level.INFO,
@@ -161,8 +187,43 @@ public final class Invitations implements InvitationIssuer, Feature {
         }
         IssuedInvitation revoked = entry.close(Redemption.Denied.REVOKED);
         table.replace(revoked);
+        refused.acknowledge();
         LOG.log(Level.INFO, "invitation revoked id={0}", entry.id());
         return revoked.status();
+    }
+
+    /// The invitations that worked until the eviction of a node, the last to expire first. The
+    /// result
+    /// is the same before and after this node learns of that eviction.
+    public synchronized List<CancelledInvitation> cancelledBy(NodeId evicted) {
+        long before =
+                evictionHash(evictedNodes(gossip.keyring()).filter(it -> !it.equals(evicted)));
+        long now = host.instant().getEpochSecond();
+        String issuer = gossip.view().own().name();
+        return table.entries().stream()
+                .filter(it -> it.denial() == null || it.denial() == Redemption.Denied.CANCELLED)
+                .filter(it -> it.evictions() == before && it.expires() > now)
+                .sorted(Comparator.comparingLong(IssuedInvitation::expires).reversed())
+                .map(
+                        it ->
+                                new CancelledInvitation(
+                                        it.id().toString(),
+                                        issuer,
+                                        it.status().expires(),
+                                        it.remainingUses()))
+                .toList();
+    }
+
+    private synchronized void addMetrics(Scrape scrape) {
+        for (IssuedInvitation entry : table.entries()) {
+            if (entry.denial() == null) {
+                String id = entry.id().toString();
+                scrape.add(EXPIRY_SECONDS, entry.expires(), id);
+                scrape.add(USES, entry.uses(), id);
+                scrape.add(REMAINING_USES, entry.remainingUses(), id);
+            }
+        }
+        refused.addMetrics(scrape);
     }
 
     /// Records expiries as they happen, so that setting the clock back cannot undo them.
@@ -179,6 +240,14 @@ public final class Invitations implements InvitationIssuer, Feature {
 
     @Override
     public synchronized Redemption redeem(InvitationId id, NodeId holder) {
+        Redemption decision = decide(id, holder);
+        if (decision instanceof Redemption.Denied denied) {
+            refused.add(id, denied);
+        }
+        return decision;
+    }
+
+    private Redemption decide(InvitationId id, NodeId holder) {
         // One snapshot, so that the secret is never newer than the evictions checked.
         Keyring keys = gossip.keyring();
         table.refresh(evictionHash(keys));
@@ -208,9 +277,17 @@ public final class Invitations implements InvitationIssuer, Feature {
         return new Redemption.Granted(keys.newest().secret());
     }
 
+    private static Stream<NodeId> evictedNodes(Keyring keys) {
+        return keys.evictions().stream().map(Eviction::evicted);
+    }
+
     private static long evictionHash(Keyring keys) {
+        return evictionHash(evictedNodes(keys));
+    }
+
+    private static long evictionHash(Stream<NodeId> evicted) {
         WireWriter ids = new WireWriter();
-        keys.evictions().stream().map(Eviction::evicted).sorted().forEach(ids::put);
+        evicted.sorted().forEach(ids::put);
         return new WireReader(LabelledHash.of(Long.BYTES, "warren evicted nodes", ids.toBytes()))
                 .u64();
     }

@@ -33,6 +33,10 @@ record IssuedInvitation(
         return closed != Denied.REVOKED && usedBy.size() >= uses ? Denied.USED : closed;
     }
 
+    int remainingUses() {
+        return uses - usedBy.size();
+    }
+
     IssuedInvitation withUse(NodeId node) {
         List<NodeId> nodes = new ArrayList<>(usedBy);
         nodes.add(node);

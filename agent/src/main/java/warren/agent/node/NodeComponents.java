@@ -128,7 +128,8 @@ final class NodeComponents {
                         dataPlane.fastPath,
                         devices.checks(),
                         dataPlane.access::inForce,
-                        docker);
+                        docker,
+                        joins.invitations::cancelledBy);
         features().forEach(feature -> feature.register(registry));
     }
 

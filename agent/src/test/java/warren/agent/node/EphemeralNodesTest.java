@@ -20,12 +20,15 @@ import warren.control.EndpointRequest;
 import warren.control.Finding;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
+import warren.control.LeaveRequest;
 import warren.control.NodeRequest;
 import warren.control.PeerCount;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
+import warren.control.api.Diagnosis;
 import warren.control.api.EphemeralJoinRequest;
 import warren.control.api.PeerDetail;
+import warren.control.api.Remedy;
 import warren.control.api.Routes;
 
 /// Ephemeral nodes beside two permanent ones, as whole agents in virtual time.
@@ -407,5 +410,34 @@ class EphemeralNodesTest extends TwoPermanentNodes {
                                 () -> agent.daemon().call(Routes.JOIN_EPHEMERAL, request))
                         .getMessage();
         assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void aNodeWhosePeersWereAllReplacedIsToldToJoinAgain() throws IOException {
+        Agent runner = runner(TIMEOUT);
+        runner.powerOff();
+        pass(300);
+        Agent c = agents.join("c", a);
+        pass(10);
+        a.daemon().leave(new LeaveRequest(false));
+        agents.destroy(b);
+        runner.restart();
+        pass(70);
+
+        Diagnosis problem = runner.diagnoses().getFirst();
+        assertEquals(
+                List.of("warren join -"),
+                problem.remedies().stream().map(Remedy::command).toList(),
+                problem::line);
+
+        String invitation =
+                c.daemon()
+                        .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .invitation();
+        assertTrue(
+                runner.daemon().join(new JoinRequest(invitation, null, List.of())).alreadyMember());
+        c.attach();
+        agents.settle();
+        assertFalse(runner.diagnoses().contains(problem));
     }
 }

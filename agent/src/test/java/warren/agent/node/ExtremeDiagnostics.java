@@ -24,9 +24,11 @@ import warren.control.MatrixRequest;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
+import warren.control.NodeRequest;
 import warren.control.PingReport;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
+import warren.control.api.CancelledInvitation;
 import warren.control.api.Placement;
 import warren.control.api.PortDetail;
 import warren.control.api.Routes;
@@ -101,6 +103,7 @@ final class ExtremeDiagnostics {
         Daemon api = victim.daemon();
         api.call(Routes.DOCTOR);
         api.call(Routes.RULES);
+        api.call(Routes.CANCELLED_INVITATIONS, new NodeRequest(ids.getLast()));
         api.call(Routes.MATRIX, new MatrixRequest(ids, ids));
         api.call(Routes.WHY, new WhyRequest(null, container.agent().name()));
         api.call(Routes.WHY, new WhyRequest(null, container.name() + ":1"));
@@ -145,6 +148,7 @@ final class ExtremeDiagnostics {
             case PLACEMENT -> record(Placement.class).json();
             case KNOCK -> record(StepDetail.class).json();
             case PATHS -> record(RowDetail.class).json();
+            case INVITATIONS -> Message.json(List.of(record(CancelledInvitation.class)));
             case RULES -> Message.json(List.of(record(ContainerRule.class)));
         };
     }

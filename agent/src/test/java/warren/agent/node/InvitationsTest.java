@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
 import warren.agent.invitation.Redeemer;
 import warren.agent.join.JoinAddress;
+import warren.agent.problem.ProblemCode;
 import warren.agent.store.StateDirectory;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
@@ -45,6 +47,7 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.Status;
+import warren.control.api.CancelledInvitation;
 import warren.control.api.Routes;
 
 /// Invitations on in-memory machines with real state files.
@@ -298,6 +301,70 @@ final class InvitationsTest {
         issuer.host().onListen(() -> assertDoesNotThrow(() -> redeemer.redeem(seeds, _ -> null)));
         issuer.restart();
         assertEquals("used", api().call(Routes.INVITATIONS).getLast().state());
+    }
+
+    @Test
+    void anEvictionNamesTheInvitationsThatItCancelsOnAllNodes() throws Exception {
+        NewInvitation template = invite(5);
+        join(first, invite(1));
+        String evicted = join(second, template).id();
+        api().call(Routes.REVOKE_INVITATION, new RevokeRequest(invite(1).id()));
+        agents.pass(Duration.ofSeconds(10));
+        var expected =
+                List.of(new CancelledInvitation(template.id(), "issuer", template.expires(), 4));
+
+        first.daemon().call(Routes.EVICT, new NodeRequest("second"));
+        assertEquals(
+                expected,
+                first.daemon().call(Routes.CANCELLED_INVITATIONS, new NodeRequest(evicted)));
+        agents.pass(Duration.ofSeconds(10));
+        invite(1);
+        assertEquals(
+                expected,
+                first.daemon().call(Routes.CANCELLED_INVITATIONS, new NodeRequest(evicted)));
+
+        String next = api().call(Routes.EVICT, new NodeRequest("first")).id();
+        var later = api().call(Routes.CANCELLED_INVITATIONS, new NodeRequest(next));
+        assertEquals(List.of(1), later.stream().map(CancelledInvitation::remainingUses).toList());
+    }
+
+    @Test
+    void theIssuerReportsRefusalsUntilTheOperatorReactsOrADayHasPassed() throws Exception {
+        NewInvitation invitation = invite(1);
+        agents.pass(Duration.ofSeconds(130));
+        assertEquals(List.of(), issuer.diagnoses());
+        assertDenied("has expired", first, invitation);
+        assertDenied("has expired", second, invitation);
+
+        String report = issuer.diagnoses().getFirst().line();
+        assertTrue(
+                report.contains("2 attempts to join with invitation " + invitation.id()), report);
+        invite(1);
+        assertEquals(List.of(), issuer.diagnoses());
+
+        assertDenied("has expired", first, invitation);
+        assertTrue(ProblemCode.INVITATION_ENDED.isIn(issuer.diagnoses()));
+        agents.pass(Duration.ofHours(25));
+        assertEquals(List.of(), issuer.diagnoses());
+        assertTrue(
+                issuer.metrics()
+                        .contains("warren_invitation_refusals_total{reason=\"expired\"} 3.0"));
+    }
+
+    @Test
+    void metricsShowOpenInvitations() throws Exception {
+        NewInvitation invitation = invite(3);
+        join(first, invitation);
+        String label = "{id=\"" + invitation.id() + "\"} ";
+        double expiry = (double) Instant.parse(invitation.expires()).getEpochSecond();
+        assertEquals(
+                List.of(
+                        "warren_invitation_expiry_seconds" + label + expiry,
+                        "warren_invitation_remaining_uses" + label + "2.0",
+                        "warren_invitation_uses" + label + "3.0"),
+                issuer.metrics().lines().filter(it -> it.contains(label)).toList());
+        agents.pass(Duration.ofSeconds(130));
+        assertFalse(issuer.metrics().contains(label));
     }
 
     private NewInvitation redeemWithoutJoining() throws IOException {

@@ -24,6 +24,7 @@ import warren.agent.metrics.Metric;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.FastCurves;
 import warren.control.DeviceRequest;
+import warren.control.InviteRequest;
 import warren.control.LeaveRequest;
 import warren.control.api.Routes;
 
@@ -54,6 +55,7 @@ class NodeMetricsTest {
         MemoryContainer.start(a, "a", null, "none");
         var phone = new DeviceRequest("phone", null, null, null, false, 600L);
         a.daemon().call(Routes.ADD_DEVICE, phone);
+        a.daemon().call(Routes.CREATE_INVITATION, new InviteRequest(null, null));
         agents.pass(Duration.ofSeconds(5));
         a.resolve("a");
         a.resolve("nobody.warren.internal");

@@ -28,6 +28,7 @@ import warren.agent.diagnostics.why.WhySamples;
 import warren.agent.discovery.DiscoverySamples;
 import warren.agent.docker.DockerSamples;
 import warren.agent.firewall.FirewallSamples;
+import warren.agent.invitation.InvitationSamples;
 import warren.agent.join.MemberSamples;
 import warren.agent.kernel.KernelSamples;
 import warren.agent.key.KeyRotationSamples;
@@ -66,6 +67,7 @@ class ProblemTextTest {
                             DoctorSamples.all(),
                             FirewallSamples.all(),
                             GossipSamples.all(),
+                            InvitationSamples.all(),
                             JoinSamples.all(),
                             KernelSamples.all(),
                             KeyRotationSamples.all(),

@@ -117,6 +117,13 @@ public final class Routes {
                     object(InvitationStatus.class),
                     QUICK);
 
+    public static final Route<NodeRequest, List<CancelledInvitation>> CANCELLED_INVITATIONS =
+            post(
+                    "/v1/invitations/cancelled",
+                    object(NodeRequest.class),
+                    array(CancelledInvitation.class),
+                    QUICK);
+
     public static final Route<Empty, SecretStatus> SECRET =
             get("/v1/secret", object(SecretStatus.class), QUICK);
     public static final Route<Empty, List<LaggingNode>> LAGGING_NODES =

@@ -54,6 +54,7 @@ public final class HealthAssessor {
     private final Map<NodeId, Instant> answered = new ConcurrentHashMap<>();
 
     private final AtomicBoolean refreshing = new AtomicBoolean();
+    private final long startNanos;
 
     public HealthAssessor(NodeCore core, PathLoop paths, HostChecks hostChecks, PeerTester tester) {
         this.host = core.host();
@@ -62,6 +63,7 @@ public final class HealthAssessor {
         this.paths = paths;
         this.hostChecks = hostChecks;
         this.tester = tester;
+        this.startNanos = host.nanoTime();
     }
 
     /// Reuses recent test results.
@@ -111,13 +113,25 @@ public final class HealthAssessor {
 
     private HealthReport report(Connections connections, List<PeerEvidence> tested) {
         List<EntryFailure> failures = hostChecks.entryFailures().get();
-        return HealthReport.of(
-                hostChecks.results(),
-                connections,
-                tested,
-                relayed(connections),
-                failures,
-                this::cloneAtEitherEnd);
+        HealthReport report =
+                HealthReport.of(
+                        hostChecks.results(),
+                        connections,
+                        tested,
+                        relayed(connections),
+                        failures,
+                        this::cloneAtEitherEnd);
+        return mayHaveExpired() ? report.ofPossiblyExpiredNode() : report;
+    }
+
+    /// The node cannot know how long it was off, so silence since the start counts too.
+    private boolean mayHaveExpired() {
+        Duration timeout = map.get().own().forgetAfter();
+        if (timeout == null || !gossip.view().isAlone()) {
+            return false;
+        }
+        long uptimeNanos = host.nanoTime() - startNanos;
+        return !gossip.hasHeardSince(host.nanoTime() - Math.min(uptimeNanos, timeout.toNanos()));
     }
 
     private Optional<Diagnosis> cloneAtEitherEnd(NodeId peer) {

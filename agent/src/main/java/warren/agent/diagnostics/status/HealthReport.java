@@ -108,6 +108,45 @@ public record HealthReport(
         return all;
     }
 
+    /// The report of an ephemeral node that has been out of contact for so long that it may have
+    /// expired. Nodes that joined later do not look for it, so waiting may not help.
+    HealthReport ofPossiblyExpiredNode() {
+        boolean unexplained =
+                count.total() > 0
+                        && remote.stream().allMatch(HealthReport::fitsRemovedPeer)
+                        && count.connected() + count.idle() == 0
+                        && CheckResult.findingsOf(local).stream()
+                                .noneMatch(
+                                        it -> ProblemCode.impact(it) == ProblemCode.Impact.TUNNEL);
+        if (!unexplained) {
+            return this;
+        }
+        List<Diagnosis> rest =
+                remote.stream().filter(it -> !ProblemCode.PEER_UNREACHABLE.matches(it)).toList();
+        return new HealthReport(
+                count,
+                local,
+                Stream.concat(Stream.of(stranded()), rest.stream()).toList(),
+                causes,
+                tolerated);
+    }
+
+    /// Whether a peer that has left the cluster or vanished can cause this finding.
+    private static boolean fitsRemovedPeer(Diagnosis finding) {
+        return Stream.of(ProblemCode.PEER_UNREACHABLE, ProblemCode.PEER_AGENT_DOWN)
+                .anyMatch(code -> code.matches(finding));
+    }
+
+    static Diagnosis stranded() {
+        return ProblemCode.PEER_UNREACHABLE
+                .of("none of the nodes that this node knows answers")
+                .because(
+                        "this node is ephemeral and may have expired, and nodes that joined since then do not know it")
+                .fix(
+                        "on this node, paste a new invitation from a running member, which keeps this node's identity and containers",
+                        "warren join -");
+    }
+
     public List<Diagnosis> findings() {
         return Stream.concat(CheckResult.findingsOf(local).stream(), remote.stream()).toList();
     }

@@ -80,6 +80,7 @@ public final class StatusSamples {
                 RouteHealth.failed(failure),
                 DuplicateNodes.duplicate("host-b", List.of(OWN.id(), PEER.id())),
                 HealthReport.allSilent(NOW, true),
+                HealthReport.stranded(),
                 HealthReport.untested(3, true),
                 PathFaults.slow("host-b", Duration.ofMillis(2100)),
                 PathFaults.skew("host-b", 300_000),

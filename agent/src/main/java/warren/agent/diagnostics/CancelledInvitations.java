@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.problem.Refusal;
+import warren.cluster.join.InvitationId;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
+import warren.control.MalformedJsonException;
+import warren.control.MemberQuestion;
+import warren.control.Message;
+import warren.control.RefusedException;
+import warren.control.api.CancelledInvitation;
+
+/// Asks all live members which of their invitations an eviction cancels. Members of earlier
+/// releases
+/// do not answer. Thread-safe; blocks.
+///
+/// @param local this node's answer for an evicted node
+record CancelledInvitations(
+        DiagnosticClient client, Function<NodeId, List<CancelledInvitation>> local) {
+    /// Limits a response to about 10 kB.
+    private static final int MAX_PER_NODE = 64;
+
+    List<CancelledInvitation> collect(String evictedId) throws RefusedException {
+        List<CancelledInvitation> all = new ArrayList<>(local.apply(nodeId(evictedId)));
+        var request = MemberQuestion.about(MemberQuestion.Ask.INVITATIONS, evictedId, null);
+        List<Member> members = client.gossip().view().alive();
+        for (var response : client.requestAll(members, request, DiagnosticClient.REQUEST_TIMEOUT)) {
+            all.addAll(parse(response));
+        }
+        return all;
+    }
+
+    /// A member's text reaches the terminal, so it must have the expected form.
+    private static List<CancelledInvitation> parse(DiagnosticClient.Response response) {
+        try {
+            return Message.readList(CancelledInvitation.class, response.json()).stream()
+                    .limit(MAX_PER_NODE)
+                    .map(
+                            it ->
+                                    new CancelledInvitation(
+                                            InvitationId.parse(it.id()).toString(),
+                                            response.sender().record().name(),
+                                            Instant.parse(it.expires()).toString(),
+                                            it.remainingUses()))
+                    .toList();
+        } catch (MalformedJsonException | IllegalArgumentException | DateTimeParseException _) {
+            return List.of();
+        }
+    }
+
+    /// See [MemberQuestion.Ask#INVITATIONS].
+    List<CancelledInvitation> handle(String evictedId) throws RefusedException {
+        return local.apply(nodeId(evictedId)).stream().limit(MAX_PER_NODE).toList();
+    }
+
+    private static NodeId nodeId(String text) throws RefusedException {
+        try {
+            return NodeId.parse(text);
+        } catch (IllegalArgumentException _) {
+            throw Refusal.of("node must be the full ID of the evicted node", null);
+        }
+    }
+}
