@@ -142,6 +142,20 @@ Signed-By: /etc/apt/keyrings/warren.asc" /etc/apt/keyrings/warren.asc update_apt
             ${version:+--allow-downgrades} "warren${version:+=$version}"
     }
 
+    # RPM waits for its lock only on a terminal, and a new machine's own updates may hold that lock.
+    patient_dnf() {
+        deadline=$(($(date +%s) + 300))
+        until output=$(dnf "$@" 2>&1); do
+            if ! printf '%s\n' "$output" | grep -q 'transaction lock' || [ "$(date +%s)" -ge "$deadline" ]; then
+                printf '%s\n' "$output" >&2
+                return 1
+            fi
+            say "waiting for another RPM process"
+            sleep 5
+        done
+        printf '%s\n' "$output"
+    }
+
     update_dnf() { dnf -y --repo=warren --setopt=warren.skip_if_unavailable=False --refresh makecache; }
 
     # Without skip_if_unavailable, an outage of this repository would block the host's other updates.
@@ -161,9 +175,9 @@ $excluded" /etc/pki/rpm-gpg/RPM-GPG-KEY-warren update_dnf
         if [ -n "$hold" ] && rpm -q warren >/dev/null; then
             keep_held_version "remove '$hold' from /etc/yum.repos.d/warren.repo"
         elif [ -z "$version" ] && rpm -q warren >/dev/null; then
-            dnf -y upgrade warren
+            patient_dnf -y upgrade warren
         else
-            dnf -y install "warren${version:+-$version}"
+            patient_dnf -y install "warren${version:+-$version}"
         fi
     }
 
