@@ -18,6 +18,7 @@ package_manager() {
 package_of() {
     case $1 in
         mvn) echo maven ;;
+        ansible-playbook) echo ansible-core ;;
         ip | tc | ss) echo iproute2 ;;
         ping) echo iputils-ping ;;
         wg | wg-quick) echo wireguard-tools ;;

@@ -1,6 +1,6 @@
 #cloud-config
 # Installs Warren on Debian, Ubuntu, RHEL or Fedora, and joins a cluster. Replace
-# INVITATION and RELEASE_URL. See "Add nodes unattended" in docs/guides/cluster.md.
+# INVITATION and RELEASE_URL. See docs/guides/automation.md.
 #
 # For an autoscaling group or spot instances, append --ephemeral to the last line. The cluster then
 # forgets a VM ten minutes after it has vanished, and frees its addresses. Create the invitation
@@ -13,13 +13,16 @@ write_files:
 runcmd:
   - |
     set -eu
-    if ! command -v warren >/dev/null; then
-      # Minimal Debian images lack curl, and another apt process may be running.
-      for attempt in $(seq 30); do
-        command -v curl >/dev/null && break
-        apt-get update && apt-get install -y curl ca-certificates || sleep 10
-      done
-      curl -fsSL --retry 10 --retry-all-errors -o /run/warren-install.sh 'RELEASE_URL/install.sh'
-      sh /run/warren-install.sh
-    fi
+    install_warren() {
+      # Minimal Debian images lack curl.
+      command -v curl >/dev/null || { apt-get update && apt-get install -y curl ca-certificates; } || return
+      curl -fsSL -o /run/warren-install.sh 'RELEASE_URL/install.sh' && sh /run/warren-install.sh
+    }
+    # On a first boot, the network may be late, and other programs may be installing packages.
+    attempts=0
+    command -v warren >/dev/null || until install_warren; do
+      attempts=$((attempts + 1))
+      [ "$attempts" -lt 30 ] || exit 1
+      sleep 10
+    done
     warren join /etc/warren-invitation --wait 30m

@@ -182,6 +182,35 @@ final class InstallScriptTest {
         assertEquals(List.of("apt-get warren"), installations());
     }
 
+    @Test
+    void waitsForAnotherRpmProcessButNotForOtherErrors() {
+        system("fedora", "", "43", "x86_64", 64);
+        String ifInstalling = "[ $2 != install ] || ";
+        mock("dnf", ifInstalling + "{ echo 'no space left'; exit 1; }");
+        assertTrue(install("").err().contains("no space left"));
+        assertEquals(1, installations().size());
+
+        mock(
+                "dnf",
+                ifInstalling
+                        + "[ $(grep -c ^sleep /run/calls) = 2 ] || { echo \"error: can't create transaction lock on\"; exit 1; }");
+        install("").orFail();
+        assertEquals(4, installations().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user-data.yaml", "all-at-once.yaml", "image.yaml"})
+    void theCloudInitExamplesRetryAFailedInstallation(String name) throws IOException {
+        host.sh("rm /usr/bin/warren");
+        mock(
+                "curl",
+                "echo '[ $(grep -c ^sleep /run/calls) = 2 ] && cp /run/mocks/sleep /run/mocks/warren' >$3");
+        host.run("sh", "-c", CloudInitFile.read(name).prepare(host)).orFail();
+        assertEquals(
+                List.of("curl", "sleep", "curl", "sleep", "curl", "warren"),
+                Manual.find("(?m)^(\\w+) ", host.sh("cat /run/calls")));
+    }
+
     /// With `-x`, a shell prints each command that it runs, even an assignment. The script is cut
     /// after every line, and after each of its last bytes.
     @Test

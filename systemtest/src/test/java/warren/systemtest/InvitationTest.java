@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,7 +17,6 @@ import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
-import warren.lab.Machine;
 import warren.lab.Running;
 import warren.lab.WarrenNode;
 
@@ -69,30 +67,20 @@ final class InvitationTest {
         assertFails("was revoked", join(loser));
     }
 
-    /// Warren is already on the path, so the example skips its download.
     @Test
     void theCloudInitExampleWaitsForTheIssuerAndCanRunTwice() throws Exception {
-        String yaml =
-                Manual.read(Manual.ROOT.resolve("examples/cloud-init/user-data.yaml"))
-                        .replace("INVITATION", invitation);
-        String script = Manual.find("(?s)\nruncmd:\n  - \\|\n(.*)", yaml).getFirst();
-        Machine machine = first.machine();
-        machine.prependToPath(Path.of(Dist.launcher()).getParent().toString());
-        machine.write(
-                Manual.find("- path: (.*)", yaml).getFirst(),
-                Manual.find("content: (.*)", yaml).getFirst());
+        CloudInitFile example = CloudInitFile.read("user-data.yaml").with("INVITATION", invitation);
         issuer.stopAgent("TERM");
 
-        Running setup = machine.start(machine.file("/run/setup.log"), "sh", "-c", script);
+        Running setup = example.start(first);
         setup.await("it retries", Await.TIMEOUT, () -> setup.output().contains("retrying"));
         issuer.startAgent();
-        Await.until("the script exits", () -> !setup.isAlive());
-        assertEquals(0, setup.nsenter().exitValue(), setup::output);
+        CloudInitFile.awaitSuccess(setup);
         first.awaitHealthy();
 
         var id = first.json("status").at("/node/id");
         issuer.stopAgent("TERM");
-        machine.run("sh", "-c", script).orFail();
+        CloudInitFile.awaitSuccess(example.start(first));
         assertEquals(id, first.json("status").at("/node/id"));
     }
 

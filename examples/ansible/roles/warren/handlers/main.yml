@@ -1,0 +1,4 @@
+- name: Restart the agent
+  ansible.builtin.systemd:
+    name: warren
+    state: restarted

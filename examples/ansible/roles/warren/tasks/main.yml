@@ -1,0 +1,43 @@
+- name: Look for Warren
+  ansible.builtin.stat:
+    path: /usr/bin/warren
+  register: warren_program
+
+- name: Install Warren
+  when: not warren_program.stat.exists
+  block:
+    - name: Download the installer
+      ansible.builtin.get_url:
+        url: "{{ warren_release_url }}/install.sh"
+        dest: /run/warren-install.sh
+        mode: "0600"
+
+    - name: Run the installer
+      ansible.builtin.command: sh /run/warren-install.sh
+      changed_when: true
+
+- name: Check and write the settings
+  ansible.builtin.copy:
+    content: "{{ warren_settings }}"
+    dest: /etc/warren/agent.conf
+    mode: "0600"
+    validate: warren config check %s
+  diff: false # the setting `proxy` may contain a password
+  notify: Restart the agent
+
+- name: Apply the settings before joining
+  ansible.builtin.meta: flush_handlers
+
+- name: Start the agent
+  ansible.builtin.systemd:
+    name: warren
+    state: started
+
+- name: Form the cluster
+  ansible.builtin.import_tasks: cluster.yml
+
+- name: Create the Docker network
+  ansible.builtin.command: warren docker enable --json
+  register: warren_network
+  changed_when: warren_network.rc == 0 and (warren_network.stdout | from_json).changed == true
+  when: warren_docker | bool

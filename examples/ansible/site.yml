@@ -1,0 +1,5 @@
+- name: Connect the hosts with Warren
+  hosts: warren
+  become: true
+  gather_facts: false
+  roles: [warren]

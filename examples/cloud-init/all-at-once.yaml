@@ -1,0 +1,35 @@
+#cloud-config
+# Installs Warren on hosts that are created together, in any order, and forms a cluster. See
+# docs/guides/automation.md. Replace:
+#
+#   RELEASE_URL  the address of a published release
+#   SECRET       the output of `warren secret generate`, the same on all hosts
+#   FIRST_HOST   the address of the first host; leave it empty on that host itself
+#
+# User data stays readable, so run `warren secret rotate` once all hosts have joined.
+write_files:
+  - path: /etc/warren-secret
+    permissions: "0600"
+    content: "SECRET"
+
+runcmd:
+  - |
+    set -eu
+    install_warren() {
+      # Minimal Debian images lack curl.
+      command -v curl >/dev/null || { apt-get update && apt-get install -y curl ca-certificates; } || return
+      curl -fsSL -o /run/warren-install.sh 'RELEASE_URL/install.sh' && sh /run/warren-install.sh
+    }
+    # On a first boot, the network may be late, and other programs may be installing packages.
+    attempts=0
+    command -v warren >/dev/null || until install_warren; do
+      attempts=$((attempts + 1))
+      [ "$attempts" -lt 30 ] || exit 1
+      sleep 10
+    done
+    first='FIRST_HOST'
+    if [ -z "$first" ]; then
+      warren init --secret-file /etc/warren-secret
+    else
+      warren join --secret-file /etc/warren-secret --via "$first" --wait 30m
+    fi

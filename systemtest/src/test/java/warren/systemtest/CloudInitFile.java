@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import warren.lab.Await;
+import warren.lab.Machine;
+import warren.lab.Running;
+import warren.lab.WarrenNode;
+
+/// A file of `examples/cloud-init`, whose modules `write_files` and `runcmd` this class imitates.
+record CloudInitFile(String yaml) {
+    static CloudInitFile read(String name) throws IOException {
+        return new CloudInitFile(Manual.read(Manual.ROOT.resolve("examples/cloud-init/" + name)));
+    }
+
+    CloudInitFile with(String placeholder, String value) {
+        return new CloudInitFile(yaml.replace(placeholder, value));
+    }
+
+    /// Writes the files, and returns the script to run.
+    String prepare(Machine machine) {
+        for (String path : Manual.find("- path: (.*)", yaml)) {
+            machine.write(path, Manual.find("content: \"?([^\"\n]*)", yaml).getFirst());
+        }
+        return Manual.find("(?s)\nruncmd:\n  - \\|\n(.*)", yaml).getFirst();
+    }
+
+    /// Starts the script with Warren on the path, so that it skips the installation.
+    Running start(WarrenNode node) {
+        Machine machine = node.machine();
+        machine.prependToPath(Path.of(Dist.launcher()).getParent().toString());
+        return machine.start(machine.file("/run/setup.log"), "sh", "-c", prepare(machine));
+    }
+
+    static void awaitSuccess(Running script) {
+        Await.until("the script exits", Await.TIMEOUT, () -> !script.isAlive(), script::output);
+        assertEquals(0, script.nsenter().exitValue(), script::output);
+    }
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.control.ControlClient;
+import warren.lab.Command;
+import warren.lab.Fixtures;
+import warren.lab.Lan;
+import warren.lab.Machine;
+import warren.lab.Nat;
+import warren.lab.Running;
+import warren.lab.WarrenNode;
+
+/// Real hosts that form a cluster at the same time.
+@Tag("root")
+@Tag("long")
+final class UnattendedClusterTest {
+    private final long seed = Long.getLong("warren.seed", 1);
+    @AutoClose private final Lan internet = new Lan();
+    @AutoClose private final Lan office = new Lan(1);
+
+    @Test
+    void fiveHostsWithOneSecretBootInAnyOrder() throws IOException {
+        String secret = Command.run(Dist.launcher(), "secret", "generate").orFail().out().strip();
+        CloudInitFile example = CloudInitFile.read("all-at-once.yaml").with("SECRET", secret);
+        List<WarrenNode> nodes = hosts(internet, 5);
+        WarrenNode first = nodes.getFirst();
+        Function<WarrenNode, Running> provision =
+                node -> example.with("FIRST_HOST", node == first ? "" : "10.9.0.2").start(node);
+
+        List<WarrenNode> order = new ArrayList<>(nodes);
+        Collections.shuffle(order, new Random(seed));
+        List<Running> scripts = new ArrayList<>();
+        for (WarrenNode node : order) {
+            node.startAgent();
+            scripts.add(provision.apply(node));
+        }
+        scripts.forEach(CloudInitFile::awaitSuccess);
+        nodes.forEach(node -> node.awaitAlivePeers(4));
+
+        first.warren("secret", "rotate").orFail();
+        nodes.stream().map(provision).forEach(CloudInitFile::awaitSuccess);
+        first.awaitAlivePeers(4);
+        assertEquals(2, first.ask(ControlClient::secret).epoch());
+        for (WarrenNode node : nodes) {
+            assertFalse(node.log().contains(secret));
+        }
+
+        WarrenNode image = nodes.getLast();
+        for (int run = 0; run < 2; run++) {
+            CloudInitFile.awaitSuccess(CloudInitFile.read("image.yaml").start(image));
+        }
+        image.machine()
+                .sh(
+                        "cd /var/lib/warren; test ! -e identity; test ! -e secrets; test ! -e wireguard.key");
+    }
+
+    @Test
+    void tenHostsBehindOneNatJoinAtOnce() throws Exception {
+        int count = Integer.getInteger("warren.hosts", 10);
+        List<WarrenNode> nodes = hosts(office, count);
+        Nat.PORT_RESTRICTED.between(office, internet, 11);
+        WarrenNode issuer = Dist.node(internet, "issuer", 1);
+        issuer.init();
+        nodes.forEach(WarrenNode::startAgent);
+        String invitation = issuer.warren("invite", "--uses", String.valueOf(count)).orFail().out();
+
+        List<Running> joins = new ArrayList<>();
+        for (WarrenNode node : nodes) {
+            Machine machine = node.machine();
+            machine.write("/run/invitation", invitation);
+            joins.add(
+                    machine.start(
+                            machine.file("/run/join.log"),
+                            Dist.launcher(),
+                            "join",
+                            "/run/invitation"));
+        }
+        joins.forEach(CloudInitFile::awaitSuccess);
+        issuer.awaitAlivePeers(count);
+    }
+
+    @Test
+    void theLastReleaseRefusesTheNewOptionsAndChangesNothing() {
+        String old = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
+        WarrenNode member = new WarrenNode(internet.machine("old", 1), old);
+        WarrenNode current = Dist.node(internet, "current", 2);
+        String secret = current.warren("secret", "generate").orFail().out();
+        member.init();
+        current.startAgent();
+
+        for (String command :
+                List.of(
+                        "init --secret-file -",
+                        "join --secret-file - --via a",
+                        "invite --dial a",
+                        "leave --if-needed")) {
+            assertFails(
+                    "too old for --",
+                    member.machine()
+                            .runWithInput(
+                                    secret, (Dist.launcher() + " " + command).split(" ", -1)));
+        }
+        assertEquals(List.of(), member.ask(ControlClient::invitations));
+        assertFails(
+                "an earlier release",
+                current.warrenReading(secret, "join", "--secret-file", "-", "--via", "10.9.0.1"));
+
+        current.warren("init").orFail();
+        member.machine().run(Dist.launcher(), "leave", "--json").orFail();
+        String dialed = current.warren("invite", "--dial", "10.9.0.1").orFail().out();
+        assertFails("another version", member.warrenReading(dialed, "join", "-"));
+    }
+
+    private static List<WarrenNode> hosts(Lan lan, int count) {
+        List<WarrenNode> nodes =
+                IntStream.range(0, count).mapToObj(i -> Dist.node(lan, "n" + i, 2 + i)).toList();
+        nodes.forEach(node -> node.machine().useOwnHostname());
+        return nodes;
+    }
+
+    private static void assertFails(String reason, Command.Result result) {
+        assertTrue(result.exit() == 1 && result.err().contains(reason), result::toString);
+    }
+}
