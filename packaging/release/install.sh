@@ -142,11 +142,17 @@ Signed-By: /etc/apt/keyrings/warren.asc" /etc/apt/keyrings/warren.asc update_apt
             ${version:+--allow-downgrades} "warren${version:+=$version}"
     }
 
+    # dnf5 hides RPM's message about the lock, and reports a failed transaction without any reason after it.
+    is_rpm_locked() {
+        printf '%s\n' "$1" | grep -qE '(transaction|keyring) lock' ||
+            printf '%s\n' "$1" | tail -n 1 | grep -q 'Rpm transaction failed[.]$'
+    }
+
     # RPM waits for its lock only on a terminal, and a new machine's own updates may hold that lock.
     patient_dnf() {
         deadline=$(($(date +%s) + 300))
         until output=$(dnf "$@" 2>&1); do
-            if ! printf '%s\n' "$output" | grep -q 'transaction lock' || [ "$(date +%s)" -ge "$deadline" ]; then
+            if ! is_rpm_locked "$output" || [ "$(date +%s)" -ge "$deadline" ]; then
                 printf '%s\n' "$output" >&2
                 return 1
             fi

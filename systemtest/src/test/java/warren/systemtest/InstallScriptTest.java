@@ -182,18 +182,28 @@ final class InstallScriptTest {
         assertEquals(List.of("apt-get warren"), installations());
     }
 
-    @Test
-    void waitsForAnotherRpmProcessButNotForOtherErrors() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "error: can't create transaction lock on /var/lib/rpm/.rpm.lock",
+                "error: can't create keyring lock on /usr/lib/sysimage/rpm/.keyring.lock",
+                "Transaction failed: Rpm transaction failed."
+            })
+    void waitsForAnotherRpmProcessButNotForOtherErrors(String locked) {
         system("fedora", "", "43", "x86_64", 64);
         String ifInstalling = "[ $2 != install ] || ";
-        mock("dnf", ifInstalling + "{ echo 'no space left'; exit 1; }");
+        mock(
+                "dnf",
+                ifInstalling + "{ echo 'Rpm transaction failed.\n  - no space left'; exit 1; }");
         assertTrue(install("").err().contains("no space left"));
         assertEquals(1, installations().size());
 
         mock(
                 "dnf",
                 ifInstalling
-                        + "[ $(grep -c ^sleep /run/calls) = 2 ] || { echo \"error: can't create transaction lock on\"; exit 1; }");
+                        + "[ $(grep -c ^sleep /run/calls) = 2 ] || { echo \""
+                        + locked
+                        + "\"; exit 1; }");
         install("").orFail();
         assertEquals(4, installations().size());
     }
