@@ -175,10 +175,12 @@ tests:
     interval: 5m
     input_series:
       - {series: 'warren_invitation_expiry_seconds{instance="a", id="hour"}', values: 3600x12 stale}
+      - {series: 'warren_invitation_uses{instance="a", id="hour"}', values: 1x12 stale}
+      - {series: 'warren_invitation_uses{instance="a", id="soon"}', values: 1x300}
       - {series: 'warren_invitation_expiry_seconds{instance="a", id="soon"}', values: 500000x300}
       - {series: 'warren_invitation_expiry_seconds{instance="a", id="spent"}', values: 9000000x300}
       - {series: 'warren_invitation_uses{instance="a", id="spent"}', values: 1000x300}
-      - {series: 'warren_invitation_remaining_uses{instance="a", id="spent"}', values: 50x300}
+      - {series: 'warren_invitation_remaining_uses{instance="a", id="spent"}', values: 900x287 50x10}
       - {series: 'warren_problems{instance="a", code="invitation-ended"}', values: 0 1 1}
     alert_rule_test:
       - {alertname: WarrenInvitationEnding, eval_time: 30m, exp_alerts: []}

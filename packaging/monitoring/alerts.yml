@@ -79,10 +79,14 @@ groups:
         annotations:
           summary: "A network of cluster {{ $labels.cluster }} is nearly full. Run `warren status` to see which."
 
-      # `for` skips short-lived invitations, which are not in a launch template.
+      # Only for invitations that are a day old, because short-lived ones are not in a launch template.
       - alert: WarrenInvitationEnding
-        expr: warren_invitation_expiry_seconds - time() < 7 * 86400 or warren_invitation_remaining_uses / warren_invitation_uses <= 0.1
-        for: 1d
+        expr: >-
+          (
+            warren_invitation_expiry_seconds - time() < 7 * 86400
+            or warren_invitation_remaining_uses / warren_invitation_uses <= 0.1
+            or (warren_invitation_remaining_uses == 1 and warren_invitation_uses > 1)
+          ) and max_over_time(warren_invitation_uses[1h] offset 1d)
         labels:
           severity: warning
         annotations:
