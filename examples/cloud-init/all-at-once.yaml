@@ -1,16 +1,13 @@
 #cloud-config
 # Installs Warren on hosts that are created together, in any order, and forms a cluster. See
-# docs/guides/automation.md. Replace:
-#
-#   RELEASE_URL  the address of a published release
-#   SECRET       the output of `warren secret generate`, the same on all hosts
-#   FIRST_HOST   the address of the first host; leave it empty on that host itself
+# docs/guides/automation.md. Replace the three placeholders below: the secret, which is the same on all hosts,
+# the URL of a published release, and the address of the first host, which is empty on that host itself.
 #
 # User data stays readable, so run `warren secret rotate` once all hosts have joined.
 write_files:
   - path: /etc/warren-secret
     permissions: "0600"
-    content: "SECRET"
+    content: 'SECRET'
 
 runcmd:
   - |

@@ -16,5 +16,6 @@ runcmd:
       [ "$attempts" -lt 30 ] || exit 1
       sleep 10
     done
-    # Copies of a node would share its identity, so the image must not contain one.
-    warren leave --if-needed
+    # Copies of a node would share its identity, so delete whatever a test has left in the image.
+    warren leave --force
+    rm -f /etc/warren-invitation /etc/warren-secret

@@ -1,7 +1,7 @@
 # The inventory group with all hosts of the cluster.
 warren_group: warren
 
-# The content of /etc/warren/agent.conf.
+# The content of /etc/warren/agent.conf. If it is empty, the file stays as it is.
 warren_settings: ""
 
 # Options of `warren init` or `warren join` for this host, such as [--endpoint, 203.0.113.7].

@@ -23,7 +23,7 @@
         that: members | length > 0 or blank | length == groups[warren_group] | length
         fail_msg: >-
           No member has answered, but a host that was not checked may be one.
-          Include a running member in --limit, or run the playbook on all hosts to create a cluster.
+          Include a running member in --limit, or run the playbook on all hosts at once, without `serial`.
         quiet: true
 
     - name: Create the cluster

@@ -16,6 +16,10 @@
       ansible.builtin.command: sh /run/warren-install.sh
       changed_when: true
 
+- name: Skip a host without Warren in check mode
+  ansible.builtin.meta: end_host
+  when: ansible_check_mode and not warren_program.stat.exists
+
 - name: Check and write the settings
   ansible.builtin.copy:
     content: "{{ warren_settings }}"
@@ -23,6 +27,7 @@
     mode: "0600"
     validate: warren config check %s
   diff: false # the setting `proxy` may contain a password
+  when: warren_settings | length > 0
   notify: Restart the agent
 
 - name: Apply the settings before joining
@@ -39,5 +44,5 @@
 - name: Create the Docker network
   ansible.builtin.command: warren docker enable --json
   register: warren_network
-  changed_when: warren_network.rc == 0 and (warren_network.stdout | from_json).changed == true
+  changed_when: warren_network.rc == 0 and (warren_network.stdout | from_json).changed | default(false) == true
   when: warren_docker | bool

@@ -34,6 +34,7 @@ import warren.lab.WarrenNode;
 /// through `nsenter`, and small scripts stand in for `systemctl` and for the release's installer.
 @Tag("root")
 @Tag("long")
+@Tag("docker")
 final class AnsibleExampleTest {
     private static final Path EXAMPLE = Manual.ROOT.resolve("examples/ansible");
 
@@ -130,6 +131,7 @@ final class AnsibleExampleTest {
 
     @Test
     void buildsAClusterOnceAndRebuildsItsFirstHost() {
+        playbook("--check").orFail();
         assertFails("no second cluster is created", playbook("--limit", "host-a"));
         WarrenNode first = nodes.get("host-a");
         assertNull(first.ask(ControlClient::status).cluster());

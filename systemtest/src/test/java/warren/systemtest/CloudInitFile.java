@@ -23,7 +23,7 @@ record CloudInitFile(String yaml) {
     /// Writes the files, and returns the script to run.
     String prepare(Machine machine) {
         for (String path : Manual.find("- path: (.*)", yaml)) {
-            machine.write(path, Manual.find("content: \"?([^\"\n]*)", yaml).getFirst());
+            machine.write(path, Manual.find("content: '?([^'\n]*)", yaml).getFirst());
         }
         return Manual.find("(?s)\nruncmd:\n  - \\|\n(.*)", yaml).getFirst();
     }
