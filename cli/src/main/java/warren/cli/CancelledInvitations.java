@@ -48,11 +48,24 @@ final class CancelledInvitations {
                 .toList();
     }
 
-    static void warn(List<CancelledInvitation> cancelled, Console console) {
+    static void warnAfterEviction(List<CancelledInvitation> cancelled, Console console) {
+        String all = "all earlier invitations have ended";
+        if (cancelled.isEmpty()) { // older and unreachable members do not list theirs
+            console.errors()
+                    .paragraph("note: ", all + ", so replace any that a template or script holds");
+        }
+        warn(all + ", including these", cancelled, console);
+    }
+
+    static void warnAfterLeave(List<CancelledInvitation> cancelled, Console console) {
+        warn("this node's invitations have ended", cancelled, console);
+    }
+
+    private static void warn(String summary, List<CancelledInvitation> cancelled, Console console) {
         if (cancelled.isEmpty()) {
             return;
         }
-        console.errors().paragraph("note: ", "these invitations no longer work");
+        console.errors().paragraph("note: ", summary);
         console.errors()
                 .details(
                         cancelled.stream().map(CancelledInvitations::describe).toList(),

@@ -69,7 +69,7 @@ final class EvictCommand {
                     "if this node really was evicted, the cluster ignores this eviction, and `warren status` here stops reporting `evicted`",
                     Remedy.of("check the result on a node that you trust", "warren peers"));
         }
-        CancelledInvitations.warn(cancelled, console);
+        CancelledInvitations.warnAfterEviction(cancelled, console);
         SecretLockouts.warnAfterRotation(console);
         warnOfForgotten(console);
         return Exit.DONE;

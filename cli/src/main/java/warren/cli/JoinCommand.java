@@ -83,15 +83,15 @@ final class JoinCommand {
                         arguments.has(Option.ALLOW_OVERLAP),
                         arguments.value(VIA));
         PendingRestart.report(console);
-        Membership membership;
+        Outcome<Membership> outcome;
         try (Interruption _ =
                 new Interruption(() -> console.printError(interrupted(console, wait)))) {
             Long seconds = forgetAfter == null ? null : (Long) forgetAfter.toSeconds();
-            membership = join(new JoinOptions(request, seconds), arguments, wait, console);
+            outcome = join(new JoinOptions(request, seconds), arguments, wait, console);
         }
+        Membership membership = outcome.get();
         if (arguments.has(Option.JSON)) {
-            console.out()
-                    .println(new Outcome<>(membership, !membership.alreadyMember()).jsonText());
+            console.out().println(outcome.jsonText());
         } else {
             if (membership.alreadyMember()) {
                 console.out()
@@ -157,7 +157,7 @@ final class JoinCommand {
     }
 
     /// Retries temporary failures until `wait` has passed, and reports each new reason once.
-    private static Membership join(
+    private static Outcome<Membership> join(
             JoinOptions request, Arguments arguments, Duration wait, Console console)
             throws IOException {
         long deadline = System.nanoTime() + wait.toNanos();
@@ -181,17 +181,17 @@ final class JoinCommand {
     }
 
     /// Uses the oldest route that has the options.
-    private static Membership attempt(JoinOptions request, Arguments arguments, Console console)
-            throws IOException {
+    private static Outcome<Membership> attempt(
+            JoinOptions request, Arguments arguments, Console console) throws IOException {
         if (arguments.has(Option.SECRET_FILE)) {
-            return console.callFor(Option.SECRET_FILE, Routes.JOIN_WITH_SECRET, request).get();
+            return console.callFor(Option.SECRET_FILE, Routes.JOIN_WITH_SECRET, request);
         }
         if (arguments.has(Option.IF_NEEDED)) {
-            return console.callFor(Option.IF_NEEDED, Routes.JOIN_IF_NEEDED, request).get();
+            return console.callFor(Option.IF_NEEDED, Routes.JOIN_IF_NEEDED, request);
         }
         Long seconds = request.forgetAfterSeconds();
         return seconds == null
-                ? console.client().join(request.join())
+                ? console.agent().call(Routes.JOIN, request.join())
                 : console.callFor(
                         EPHEMERAL,
                         Routes.JOIN_EPHEMERAL,

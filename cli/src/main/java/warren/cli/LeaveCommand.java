@@ -61,7 +61,7 @@ final class LeaveCommand {
                 console.out().println("deleted devices: " + devices);
             }
         }
-        CancelledInvitations.warn(cancelled, console);
+        CancelledInvitations.warnAfterLeave(cancelled, console);
         if (left.peersUnreached()) {
             console.warn(
                     "this node left, but reached no peer",

@@ -181,7 +181,7 @@ final class CommandsTest {
         stdin = "  " + TOKEN + "\n";
         assertEquals(0, warren("join", "-", "--json"));
         assertTrue(agent.requests().getFirst().contains("{\"token\":\"" + TOKEN + "\""));
-        assertEquals(MEMBERSHIP.replace("}", ",\"changed\":true}\n"), out());
+        assertEquals(MEMBERSHIP.replace("}", ",\"changed\":null}\n"), out());
     }
 
     @Test

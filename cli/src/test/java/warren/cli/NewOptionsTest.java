@@ -62,7 +62,7 @@ final class NewOptionsTest {
         var member = new Membership("c", "n", "a", "i", "x");
         agent.answer("/v1/init", 200, member.jsonText());
         agent.answer("/v1/init/if-needed", 200, Outcome.unchanged(member).jsonText());
-        agent.answer("/v1/join", 200, member.withAlreadyMember().jsonText());
+        agent.answer("/v1/join", 200, Outcome.unchanged(member).jsonText());
         agent.answer("/v1/devices/remove/if-needed", 200, "{\"changed\":false}");
         agent.answer("/v1/docker/enable", 200, new DockerNetwork("warren", "s").jsonText());
 

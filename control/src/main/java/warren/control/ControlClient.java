@@ -37,7 +37,7 @@ public final class ControlClient {
     }
 
     public Membership join(JoinRequest request) throws IOException {
-        return http.call(Routes.JOIN, request);
+        return http.call(Routes.JOIN, request).get();
     }
 
     public Token token() throws IOException {

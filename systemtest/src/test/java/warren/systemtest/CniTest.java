@@ -52,7 +52,8 @@ final class CniTest {
         onB = new Containerd(b.machine());
         a.init();
         b.join(a);
-        a.warren("cni", "enable").orFail();
+        assertTrue(a.json("cni", "enable").path("changed").asBoolean());
+        assertFalse(a.json("cni", "enable").path("changed").asBoolean());
         b.warren("cni", "enable").orFail();
     }
 

@@ -18,8 +18,7 @@ import warren.control.RefusedException;
 import warren.control.api.CancelledInvitation;
 
 /// Asks all live members which of their invitations an eviction cancels. Members of earlier
-/// releases
-/// do not answer. Thread-safe; blocks.
+/// releases do not answer. Thread-safe; blocks.
 ///
 /// @param local this node's answer for an evicted node
 record CancelledInvitations(

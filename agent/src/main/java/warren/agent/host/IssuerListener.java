@@ -35,6 +35,7 @@ final class IssuerListener {
     ///
     /// @return null after the timeout
     @Nullable JoinConnection await(Duration timeout) throws IOException {
+        Socket chosen;
         try (server) {
             acceptUntil(System.nanoTime() + timeout.toNanos());
         } catch (SocketTimeoutException _) {
@@ -44,11 +45,14 @@ final class IssuerListener {
                 throw e;
             }
         } finally {
-            Socket chosen = issuer.get();
-            open.stream().filter(it -> !it.equals(chosen)).forEach(JoinListener::close);
+            chosen = closeAllExcept(issuer.get());
         }
-        Socket chosen = issuer.get();
         return chosen == null ? null : new TcpJoinConnection(chosen);
+    }
+
+    private @Nullable Socket closeAllExcept(@Nullable Socket kept) {
+        open.stream().filter(it -> !it.equals(kept)).forEach(JoinListener::close);
+        return kept;
     }
 
     private void acceptUntil(long deadlineNanos) throws IOException {

@@ -27,6 +27,7 @@ import warren.agent.kernel.PortHolder;
 import warren.cluster.join.JoinLimiter;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
+import warren.cluster.node.NodeId;
 import warren.net.IpAddress;
 import warren.net.limit.PendingConnections;
 
@@ -182,13 +183,15 @@ final class JoinListener implements JoinPort {
         return deadlineNanos;
     }
 
-    /// Returns false if the peer has closed the connection without sending anything.
+    /// Returns whether the peer has sent anything.
     @CanIgnoreReturnValue
     private boolean serve(Socket socket, long deadlineNanos) {
         IpAddress source = IpAddress.of(socket.getInetAddress());
+        Exchange exchange = null;
         try (socket;
                 JoinResponder responder = handler.responder()) {
-            return new Exchange(socket, responder, source, deadlineNanos).run();
+            exchange = new Exchange(socket, responder, source, deadlineNanos);
+            exchange.run();
         } catch (IOException e) {
             logFailure(source, e.getMessage());
         } catch (UncheckedIOException e) {
@@ -197,7 +200,7 @@ final class JoinListener implements JoinPort {
             pending.remove(socket);
             connections.remove(socket);
         }
-        return true;
+        return exchange != null && exchange.began;
     }
 
     private void logFailure(IpAddress source, @Nullable String reason) {
@@ -212,6 +215,7 @@ final class JoinListener implements JoinPort {
         private final JoinResponder responder;
         private final IpAddress source;
         private final long deadlineNanos;
+        private boolean began;
         private boolean finished;
         private boolean limited;
 
@@ -222,11 +226,10 @@ final class JoinListener implements JoinPort {
             this.deadlineNanos = deadlineNanos;
         }
 
-        boolean run() throws IOException {
+        void run() throws IOException {
             responder.limit(this::isWithinRate);
             InputStream in = socket.getInputStream();
             byte[] chunk = new byte[CHUNK];
-            boolean began = false;
             while (!finished) {
                 long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
                 if (millis <= 0) {
@@ -235,7 +238,7 @@ final class JoinListener implements JoinPort {
                 socket.setSoTimeout((int) millis);
                 int read = in.read(chunk);
                 if (read < 0 && !began) {
-                    return false; // a test of the port, as by a peer's `doctor`, is no failed join
+                    return; // a test of the port, as by a peer's `doctor`, is no failed join
                 }
                 began = true;
                 List<JoinStep> steps =
@@ -245,7 +248,6 @@ final class JoinListener implements JoinPort {
                 execute(steps.iterator());
                 finished |= read < 0;
             }
-            return true;
         }
 
         private boolean isWithinRate(boolean newest) {
@@ -265,9 +267,9 @@ final class JoinListener implements JoinPort {
                         finished = true;
                     }
                     case JoinStep.Done _ -> {
-                        // A holder may repeat its redemption, so the global limit applies here too.
-                        if (responder.hasRedeemed() && limiter.admit(System.nanoTime())) {
-                            limiter.refund(source);
+                        NodeId holder = responder.grantee();
+                        if (holder != null) {
+                            limiter.redeemed(source, holder);
                         }
                         finished = true;
                     }
@@ -288,7 +290,7 @@ final class JoinListener implements JoinPort {
             }
             try {
                 handler.install(wanted, source);
-                limiter.refund(source);
+                limiter.admitted(source, wanted.newcomer().record().id());
                 execute(responder.installed());
             } finally {
                 joinPermits.release();

@@ -8,8 +8,7 @@ import java.net.InetAddress;
 /// A member's open join port. Thread-safe.
 public interface JoinPort extends Closeable {
     /// Connects to a host that waits in [Host#awaitIssuer], and serves that connection as if the
-    /// host
-    /// had opened it. Blocks until the connection ends.
+    /// host had opened it. Blocks until the connection ends.
     ///
     /// @return whether the host has sent anything
     /// @throws IOException if the connection cannot be opened

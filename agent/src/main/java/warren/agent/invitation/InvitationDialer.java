@@ -189,7 +189,7 @@ public final class InvitationDialer {
             if (holders.dial(target, id)) {
                 eagerSinceNanos = host.nanoTime();
             } else if (!hasReconnected) {
-                // The dial goes on, because that member may be about to leave and join anew.
+                // The dial goes on, because that member may be about to leave and join again.
                 members.connectTo(target);
                 hasReconnected = true;
             }

@@ -18,7 +18,6 @@ import warren.agent.host.Host;
 import warren.agent.join.Rejoiner;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Keyring;
-import warren.agent.metrics.Metric;
 import warren.agent.metrics.Scrape;
 import warren.agent.problem.Refusal;
 import warren.cluster.join.Invitation;
@@ -45,22 +44,6 @@ import warren.control.api.Routes;
 /// Issues invitations and decides who may redeem them. One lock serialises all decisions.
 public final class Invitations implements InvitationIssuer, Feature {
     private static final Logger LOG = System.getLogger(Invitations.class.getName());
-
-    private static final Metric EXPIRY_SECONDS =
-            Metric.of(
-                    "warren_invitation_expiry_seconds",
-                    "Unix time at which the open invitation expires",
-                    "id");
-    private static final Metric USES =
-            Metric.of(
-                    "warren_invitation_uses",
-                    "Nodes that the open invitation admits in total",
-                    "id");
-    private static final Metric REMAINING_USES =
-            Metric.of(
-                    "warren_invitation_remaining_uses",
-                    "Nodes that the open invitation can still admit",
-                    "id");
 
     /// Time servers may step the clock back by this much without suspending invitations.
     private static final long CLOCK_TOLERANCE_SECONDS = 60;
@@ -187,14 +170,13 @@ public final class Invitations implements InvitationIssuer, Feature {
         }
         IssuedInvitation revoked = entry.close(Redemption.Denied.REVOKED);
         table.replace(revoked);
-        refused.acknowledge();
+        refused.acknowledge(entry.id());
         LOG.log(Level.INFO, "invitation revoked id={0}", entry.id());
         return revoked.status();
     }
 
     /// The invitations that worked until the eviction of a node, the last to expire first. The
-    /// result
-    /// is the same before and after this node learns of that eviction.
+    /// result is the same before and after this node learns of that eviction.
     public synchronized List<CancelledInvitation> cancelledBy(NodeId evicted) {
         long before =
                 evictionHash(evictedNodes(gossip.keyring()).filter(it -> !it.equals(evicted)));
@@ -215,14 +197,7 @@ public final class Invitations implements InvitationIssuer, Feature {
     }
 
     private synchronized void addMetrics(Scrape scrape) {
-        for (IssuedInvitation entry : table.entries()) {
-            if (entry.denial() == null) {
-                String id = entry.id().toString();
-                scrape.add(EXPIRY_SECONDS, entry.expires(), id);
-                scrape.add(USES, entry.uses(), id);
-                scrape.add(REMAINING_USES, entry.remainingUses(), id);
-            }
-        }
+        InvitationMetrics.add(table.entries(), scrape);
         refused.addMetrics(scrape);
     }
 

@@ -16,7 +16,7 @@ import warren.cluster.node.BoundedMap;
 import warren.control.api.Diagnosis;
 
 /// Remembers the hosts that came with an invitation that had ended, as from a launch template that
-/// nobody has updated. Thread-safe.
+/// is out of date. Thread-safe.
 final class RefusedAttempts {
     private static final Metric REFUSALS_TOTAL =
             Metric.of(
@@ -61,6 +61,10 @@ final class RefusedAttempts {
     /// Ends the reports, because the operator has reacted. The next refusal is reported again.
     synchronized void acknowledge() {
         recent.clear();
+    }
+
+    synchronized void acknowledge(InvitationId id) {
+        recent.remove(id);
     }
 
     synchronized List<Diagnosis> problems() {

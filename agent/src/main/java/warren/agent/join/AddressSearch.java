@@ -55,8 +55,7 @@ public final class AddressSearch {
     }
 
     /// Like [#once], but returns to the addresses at which a member was busy. The pauses are
-    /// random,
-    /// so that hosts that started together do not return together.
+    /// random, so that hosts that started together do not return together.
     public static <T> T patiently(Host host, List<JoinAddress> addresses, Exchange<T> exchange)
             throws IOException {
         long deadlineNanos = host.nanoTime() + BUSY_TIMEOUT.toNanos();

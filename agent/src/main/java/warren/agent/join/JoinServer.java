@@ -30,7 +30,6 @@ import warren.cluster.join.InvitationIssuer;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
 import warren.cluster.join.JoinToken;
-import warren.cluster.join.PresetSecret;
 import warren.cluster.join.Redemption;
 import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterDescriptor;
@@ -203,8 +202,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
                 source);
     }
 
-    /// Reports a join port that cannot be opened, a cluster that may have been created by mistake,
-    /// and each evicted node that connected recently.
+    /// Reports a join port that cannot be opened, and each evicted node that connected recently.
     public List<Diagnosis> problems() {
         long nowNanos = host.nanoTime();
         evictedCallers.values().removeIf(at -> nowNanos - at > EVICTED_RETENTION_NANOS);
@@ -212,9 +210,6 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         Diagnosis notListening = listenProblem;
         if (notListening != null) {
             problems.add(notListening);
-        }
-        if (gossip.peerEpochs().isSoughtByUnknownNode() && hasCreatedClusterWithSecretFile()) {
-            problems.add(MemberProblems.secondCluster());
         }
         for (Eviction eviction : gossip.keyring().evictions()) {
             if (evictedCallers.containsKey(eviction.evicted())) {
@@ -224,15 +219,6 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
             }
         }
         return problems;
-    }
-
-    /// Such a host creates a second cluster if it is rebuilt and runs the same commands again. A
-    /// cluster is named after its first node.
-    private boolean hasCreatedClusterWithSecretFile() {
-        ClusterDescriptor cluster = node.cluster();
-        return cluster.name().equals(node.settings().name())
-                && gossip.keyring().secrets().stream()
-                        .anyMatch(secret -> PresetSecret.hasCreated(secret, cluster.id()));
     }
 
     @Override

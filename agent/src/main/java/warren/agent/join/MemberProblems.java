@@ -112,8 +112,7 @@ final class MemberProblems {
     static Diagnosis secondCluster() {
         return ProblemCode.SECOND_CLUSTER
                 .of("this host may have created a second cluster by mistake")
-                .because(
-                        "nodes of another cluster are looking for one of their members at this address")
+                .because("an unknown node has asked for a member of its cluster at this address")
                 .fix(
                         "if this host replaces that member, reset it and any nodes that have joined it,"
                                 + " and paste an invitation from the other cluster",

@@ -16,6 +16,7 @@ import warren.agent.invitation.InvitationDialer;
 import warren.agent.invitation.Invitations;
 import warren.agent.join.JoinServer;
 import warren.agent.join.PendingPeerDialer;
+import warren.agent.join.SecondCluster;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MemberListener;
 import warren.agent.reconcile.RecordPublisher;
@@ -54,6 +55,7 @@ final class JoinFeature implements Feature {
         registry.addRoute(Routes.TOKEN, _ -> new Token(token().encode()));
         registry.addFindings(Check.MEMBER, () -> DuplicateNodes.sameName(core.gossip().view()));
         registry.addFindings(Check.MEMBER, server::problems);
+        registry.addFinding(Check.MEMBER, new SecondCluster(core.saved(), core.gossip())::problem);
         registry.addFindings(Check.MEMBER, pendingDialer::problems);
     }
 
@@ -69,8 +71,7 @@ final class JoinFeature implements Feature {
     }
 
     /// Expires invitations, reopens the join port, and dials the holders of invitations and the
-    /// peers
-    /// that have yet to migrate.
+    /// peers that have yet to migrate.
     void poll() {
         invitations.poll();
         server.open(core.config().joinPort());

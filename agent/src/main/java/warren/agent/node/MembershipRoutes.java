@@ -3,11 +3,13 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.RouteTable;
 import warren.agent.join.SecretFile;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeSettings;
+import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
@@ -26,12 +28,11 @@ record MembershipRoutes(Daemon daemon) {
         routes.add(Routes.INIT, daemon::init);
         routes.add(Routes.INIT_IF_NEEDED, this::initIfNeeded);
         routes.add(Routes.INIT_WITH_SECRET, this::initWithSecret);
-        routes.add(Routes.JOIN, daemon::join);
+        routes.add(Routes.JOIN, request -> join(new JoinOptions(request, null), false));
         routes.add(
                 Routes.JOIN_EPHEMERAL,
                 request ->
-                        join(new JoinOptions(request.join(), request.forgetAfterSeconds()), false)
-                                .get());
+                        join(new JoinOptions(request.join(), request.forgetAfterSeconds()), false));
         routes.add(Routes.JOIN_IF_NEEDED, request -> join(request, true));
         routes.add(Routes.JOIN_WITH_SECRET, this::joinWithSecret);
         routes.add(Routes.LEAVE, this::leave);
@@ -62,27 +63,43 @@ record MembershipRoutes(Daemon daemon) {
             throws RefusedException {
         node.components().repeatedJoin.settings().require(request);
         node.components().core.rejoiner().requireMember();
-        return alreadyMember(node);
+        return Outcome.unchanged(node.membership().withAlreadyMember());
     }
 
-    Outcome<Membership> join(JoinOptions request, boolean ifNeeded) throws IOException {
-        Duration forgetAfter = timeout(request);
-        JoinedNode node = daemon.node();
-        if (node != null
-                && node.components().repeatedJoin.run(request.join(), forgetAfter, ifNeeded)) {
-            return alreadyMember(node);
-        }
-        return create(request.join(), Credential.of(request.join().token()), forgetAfter);
+    Outcome<Membership> join(JoinOptions options, boolean ifNeeded) throws IOException {
+        JoinRequest request = options.join();
+        Duration forgetAfter = timeout(options);
+        Outcome<Membership> repeated = repeat(it -> it.run(request, forgetAfter, ifNeeded));
+        return repeated != null
+                ? repeated
+                : create(request, Credential.of(request.token()), forgetAfter);
     }
 
-    private Outcome<Membership> joinWithSecret(JoinOptions request) throws IOException {
-        Duration forgetAfter = timeout(request);
+    private Outcome<Membership> joinWithSecret(JoinOptions options) throws IOException {
+        JoinRequest request = options.join();
+        Duration forgetAfter = timeout(options);
+        Outcome<Membership> repeated = repeat(it -> it.runWithSecret(request, forgetAfter));
+        return repeated != null ? repeated : create(request, Credential.SECRET_FILE, forgetAfter);
+    }
+
+    private interface Repetition {
+        /// Returns false if the request is no repetition.
+        boolean run(RepeatedJoin member) throws IOException;
+    }
+
+    /// Null unless the request repeats a join. Reconnecting to a peer counts as a change.
+    private @Nullable Outcome<Membership> repeat(Repetition repetition) throws IOException {
         JoinedNode node = daemon.node();
-        if (node != null
-                && node.components().repeatedJoin.runWithSecret(request.join(), forgetAfter)) {
-            return alreadyMember(node);
+        if (node == null) {
+            return null;
         }
-        return create(request.join(), Credential.SECRET_FILE, forgetAfter);
+        RepeatedJoin member = node.components().repeatedJoin;
+        Set<NodeId> before = member.alivePeers();
+        return repetition.run(member)
+                ? new Outcome<>(
+                        node.membership().withAlreadyMember(),
+                        !before.containsAll(member.alivePeers()))
+                : null;
     }
 
     private Outcome<Membership> create(
@@ -99,10 +116,6 @@ record MembershipRoutes(Daemon daemon) {
         } catch (IllegalArgumentException e) {
             throw Refusal.of(String.valueOf(e.getMessage()), null);
         }
-    }
-
-    private static Outcome<Membership> alreadyMember(JoinedNode node) {
-        return Outcome.unchanged(node.membership().withAlreadyMember());
     }
 
     private Outcome<Membership> leave(LeaveRequest request) throws IOException {

@@ -90,14 +90,14 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
         return true;
     }
 
-    /// Succeeds on any member with these settings. Tries the seeds only if no peer is alive.
+    /// Succeeds on any member with these settings. Tries the seeds only if a peer is missing.
     private void confirm(JoinRequest request, JoinSeeds seeds) throws IOException {
         settings.require(request);
-        if (alivePeers().isEmpty() && !seeds.addresses().isEmpty()) {
+        if (isAnyPeerMissing() && !seeds.addresses().isEmpty()) {
             try {
                 connect(seeds, null);
             } catch (JoinDialer.NotJoinedException _) {
-                // The node is still a member, and the command reports that it reaches no peer.
+                // The node is still a member, and the command reports how many peers it reaches.
             }
         }
         core.rejoiner().requireMember();
@@ -151,7 +151,7 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
         return request.via() != null || !connected.contains(responder);
     }
 
-    private Set<NodeId> alivePeers() {
+    Set<NodeId> alivePeers() {
         return core.gossip().view().alive().stream().map(Member::id).collect(Collectors.toSet());
     }
 

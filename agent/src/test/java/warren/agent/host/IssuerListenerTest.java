@@ -11,6 +11,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,7 +28,7 @@ class IssuerListenerTest {
 
     @BeforeEach
     void listen() throws IOException {
-        server = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"));
+        server = new ServerSocket(0, 512, InetAddress.ofLiteral("127.0.0.1"));
     }
 
     private Socket connect(byte... bytes) throws IOException {
@@ -54,6 +58,28 @@ class IssuerListenerTest {
             return socket.getInputStream().read() < 0;
         } catch (SocketException _) {
             return true;
+        }
+    }
+
+    @Test
+    void aFloodOfSilentConnectionsDisplacesItsOldest() throws Exception {
+        List<Socket> flood = new ArrayList<>();
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            var accepted =
+                    thread.submit(
+                            () ->
+                                    new IssuerListener(server, GREETING)
+                                            .await(Duration.ofSeconds(50)));
+            for (int i = 0; i < 300; i++) {
+                flood.add(connect());
+            }
+            assertTrue(isClosedByPeer(flood.getFirst()));
+            flood.add(connect(GREETING));
+            accepted.get().close();
+        } finally {
+            for (Socket socket : flood) {
+                socket.close();
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.host.BusySignal;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
@@ -40,6 +43,7 @@ import warren.cluster.join.Redemption;
 import warren.cluster.join.RedemptionInitiator;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.HostPort;
+import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
 
@@ -107,36 +111,38 @@ class JoinBurstTest {
         assertEquals(HOSTS, gossip.view().members().size());
     }
 
-    @Test
-    void failedExchangesStillExhaustTheLimit() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusedOrRepeatedRedemptionsStillExhaustTheLimit(boolean repeated) throws IOException {
         int answered = 0;
-        while (answered < HOSTS && isAnswered(EXPIRED)) {
+        while (answered < HOSTS && isAnswered(repeated ? OPEN : EXPIRED, repeated ? 0 : answered)) {
             answered++;
         }
         assertTrue(answered >= 5 && answered < HOSTS, answered + " redemptions were answered");
     }
 
     @Test
-    void successfulExchangesDoNotExhaustTheLimit() throws IOException {
-        SavedNode node = TestNodes.node("joiner", 2);
-        var dialer = new JoinDialer(host, TestNodes.CLUSTER, TestNodes.secret(), node.identity());
+    void newNodesDoNotExhaustTheLimit() throws IOException {
         for (int i = 0; i < 20; i++) {
-            assertTrue(isAnswered(OPEN), "redemption " + i);
+            assertTrue(isAnswered(OPEN, i), "redemption " + i);
         }
         for (int i = 0; i < 20; i++) {
-            JoinDialer.Welcome _ = dialer.join(JoinAddress.tcp(List.of(seed)), _ -> node.own());
+            SavedNode node = TestNodes.node("n" + i, 2 + i);
+            JoinDialer.Welcome _ =
+                    new JoinDialer(host, TestNodes.CLUSTER, TestNodes.secret(), node.identity())
+                            .join(JoinAddress.tcp(List.of(seed)), _ -> node.own());
         }
     }
 
     /// Returns false if the member is busy.
-    private boolean isAnswered(InvitationId id) throws IOException {
+    private boolean isAnswered(InvitationId id, int holderSeed) throws IOException {
         var target = new JoinAddress.Tcp(seed).resolve().getFirst();
         try (JoinConnection connection = FailedDial.connect(target, host);
                 var holder = new RedemptionInitiator(invitation(id))) {
             connection.write(holder.start(host.random()));
             for (byte[] bytes = connection.read(); bytes != null; bytes = connection.read()) {
                 if (holder.onBytes(bytes) instanceof RedemptionInitiator.Authenticated) {
-                    connection.write(holder.claim(member.identity()));
+                    connection.write(holder.claim(Identity.generate(new Random(holderSeed))));
                 }
             }
             return true;

@@ -144,7 +144,7 @@ final class DialedInvitationTest {
     }
 
     @Test
-    void aMemberCanLeaveAndJoinAnewWithOneInvitation() throws IOException {
+    void aMemberCanLeaveAndJoinAgainWithOneInvitation() throws IOException {
         String before = join(server, invite(old).invitation()).id();
         String invitation = dial(b).invitation();
         pass(10);

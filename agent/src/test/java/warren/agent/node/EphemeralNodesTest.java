@@ -396,8 +396,9 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         assertTrue(
                 runner.daemon()
                         .call(Routes.JOIN_EPHEMERAL, new EphemeralJoinRequest(join, 60))
+                        .get()
                         .alreadyMember());
-        assertTrue(runner.daemon().call(Routes.JOIN, join).alreadyMember());
+        assertTrue(runner.daemon().call(Routes.JOIN, join).get().alreadyMember());
         assertRefused("with --forget-after 60s", runner, new EphemeralJoinRequest(join, 61));
         assertRefused("as a permanent node", b, new EphemeralJoinRequest(join, 60));
         assertRefused("must be from 1", runner, new EphemeralJoinRequest(join, 0));
@@ -435,7 +436,9 @@ class EphemeralNodesTest extends TwoPermanentNodes {
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
                         .invitation();
         assertTrue(
-                runner.daemon().join(new JoinRequest(invitation, null, List.of())).alreadyMember());
+                runner.daemon()
+                        .call(Routes.JOIN, new JoinRequest(invitation, null, List.of()))
+                        .changed());
         c.attach();
         agents.settle();
         assertFalse(runner.diagnoses().contains(problem));

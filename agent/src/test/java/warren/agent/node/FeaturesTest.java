@@ -26,11 +26,16 @@ class FeaturesTest {
                             "/v1/init",
                             "/v1/join",
                             "/v1/join/ephemeral",
+                            "/v1/init/secret",
+                            "/v1/join/secret",
                             "/v1/leave",
                             "/v1/version",
                             "/v1/config",
                             "/v1/status",
-                            "/v1/doctor"),
+                            "/v1/doctor",
+                            "/v1/init/if-needed",
+                            "/v1/join/if-needed",
+                            "/v1/leave/if-needed"),
                     Routes.all().stream()
                             .filter(it -> !registered.has(it))
                             .map(it -> it.path())

@@ -188,6 +188,16 @@ final class SecretFileTest {
         join(first, secret, member);
         assertOneCluster();
         agents.pass(Duration.ofMinutes(2));
+        first.components().gossip.peerEpochs().unknownSender();
+        assertFalse(ProblemCode.SECOND_CLUSTER.isIn(first.diagnoses()));
+    }
+
+    @Test
+    void aClusterThatHasRotatedItsSecretIsNoMistake() throws IOException {
+        Agents.Agent first = cluster(2).getFirst();
+        first.components().gossip.peerEpochs().unknownSender();
+        assertTrue(ProblemCode.SECOND_CLUSTER.isIn(first.diagnoses()));
+        first.daemon().call(Routes.ROTATE_SECRET);
         assertFalse(ProblemCode.SECOND_CLUSTER.isIn(first.diagnoses()));
     }
 

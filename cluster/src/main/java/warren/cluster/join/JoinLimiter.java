@@ -2,9 +2,11 @@
 package warren.cluster.join;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.List;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import warren.cluster.node.BoundedMap;
+import warren.cluster.node.NodeId;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.limit.PendingConnections;
@@ -16,7 +18,7 @@ import warren.net.limit.TokenBucket;
 /// or a replay of one, counts against its source: there is a token bucket for each IPv4 address and
 /// each IPv6 `/64`. A joining node that then proves its identity counts against a global token
 /// bucket. So unauthenticated clients, replays and evicted nodes cannot drain the global bucket.
-/// Silent connections do not count. A source gets its token back when an exchange succeeds, so
+/// Silent connections do not count. A source gets its token back when a new node succeeds, so
 /// many hosts behind one NAT can join together.
 ///
 /// If the table of sources is full, the one least recently seen is forgotten, so memory is bounded.
@@ -36,6 +38,8 @@ public final class JoinLimiter {
 
     private record Source(IpPrefix prefix, boolean newest) {}
 
+    private record Refund(NodeId node, boolean redemption) {}
+
     private final Object lock = new Object();
 
     @GuardedBy("lock")
@@ -43,6 +47,9 @@ public final class JoinLimiter {
 
     @GuardedBy("lock")
     private final TokenBucket total = new TokenBucket(TOTAL_BURST, TOTAL_INTERVAL_NANOS);
+
+    @GuardedBy("lock")
+    private final Set<Refund> refunds = Collections.newSetFromMap(BoundedMap.byUse(MAX_SOURCES));
 
     public JoinLimiter() {}
 
@@ -73,11 +80,23 @@ public final class JoinLimiter {
         }
     }
 
-    /// Returns a token to each bucket of a source whose node was admitted or has redeemed an
-    /// invitation. Do not call it for an exchange that a replay can complete.
-    public void refund(IpAddress address) {
+    /// Returns the token that a granted redemption has cost, once for each holder.
+    public void redeemed(IpAddress address, NodeId holder) {
+        refund(address, new Refund(holder, true), false);
+    }
+
+    /// Returns the tokens that an admission and a [ClusterLookup] before it have cost, once for
+    /// each node. A lookup alone earns no refund, because a replay can complete it.
+    public void admitted(IpAddress address, NodeId node) {
+        refund(address, new Refund(node, false), true, false);
+    }
+
+    private void refund(IpAddress address, Refund refund, boolean... buckets) {
         synchronized (lock) {
-            for (boolean newest : List.of(true, false)) {
+            if (!refunds.add(refund)) {
+                return;
+            }
+            for (boolean newest : buckets) {
                 TokenBucket bucket = sources.get(new Source(source(address), newest));
                 if (bucket != null) {
                     bucket.giveBack();

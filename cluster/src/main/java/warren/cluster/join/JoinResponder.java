@@ -176,9 +176,10 @@ public final class JoinResponder implements AutoCloseable {
         return new JoinResponse(channel, welcome, membership.evictions(), known);
     }
 
-    /// Whether this exchange has given the secret to the holder of an invitation.
-    public boolean hasRedeemed() {
-        return redemption != null && redemption.isGranted();
+    /// The holder of an invitation to which this exchange has given the secret; null if there is
+    /// none.
+    public @Nullable NodeId grantee() {
+        return redemption == null ? null : redemption.grantee();
     }
 
     /// Call it when the stream has ended.

@@ -4,9 +4,11 @@ package warren.cluster.join;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.WireReader;
 
 /// The issuer's side of a redemption, on the channel of a [JoinResponder]. Not thread-safe.
@@ -16,7 +18,7 @@ final class RedemptionResponder {
     private final InvitationIssuer issuer;
     private InvitationId id = new InvitationId(0);
     private byte[] handshakeHash = {};
-    private boolean granted;
+    private @Nullable NodeId grantee;
 
     RedemptionResponder(JoinChannel channel, Identity identity, InvitationIssuer issuer) {
         this.channel = channel;
@@ -75,7 +77,7 @@ final class RedemptionResponder {
             return List.of(failed("a redemption without proof of identity was refused"));
         }
         Redemption decision = issuer.redeem(id, holder.id());
-        granted = decision instanceof Redemption.Granted;
+        grantee = decision instanceof Redemption.Granted ? holder.id() : null;
         byte[] message = RedemptionCodec.decision(decision);
         JoinStep reply = new JoinStep.Send(channel.seal(message));
         Arrays.fill(message, (byte) 0);
@@ -86,8 +88,8 @@ final class RedemptionResponder {
                         : new JoinStep.Done());
     }
 
-    boolean isGranted() {
-        return granted;
+    @Nullable NodeId grantee() {
+        return grantee;
     }
 
     private static List<JoinStep> refuse() {

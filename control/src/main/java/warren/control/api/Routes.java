@@ -58,8 +58,7 @@ public final class Routes {
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
 
     /// A join tries every endpoint of the token in turn, at most 10 s each. It then waits up to 90
-    /// s
-    /// for a busy member, in each of its two exchanges.
+    /// s for a busy member, in each of its two exchanges.
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(5);
 
     /// The kernel needs tens of milliseconds for each container's link, and more on a busy host.
@@ -72,13 +71,13 @@ public final class Routes {
 
     public static final Route<InitRequest, Membership> INIT =
             post("/v1/init", object(InitRequest.class), object(Membership.class), CHANGE_TIMEOUT);
-    public static final Route<JoinRequest, Membership> JOIN =
-            post("/v1/join", object(JoinRequest.class), object(Membership.class), JOIN_TIMEOUT);
-    public static final Route<EphemeralJoinRequest, Membership> JOIN_EPHEMERAL =
+    public static final Route<JoinRequest, Outcome<Membership>> JOIN =
+            post("/v1/join", object(JoinRequest.class), outcome(Membership.class), JOIN_TIMEOUT);
+    public static final Route<EphemeralJoinRequest, Outcome<Membership>> JOIN_EPHEMERAL =
             post(
                     "/v1/join/ephemeral",
                     object(EphemeralJoinRequest.class),
-                    object(Membership.class),
+                    outcome(Membership.class),
                     JOIN_TIMEOUT);
     public static final Route<SecretInitRequest, Outcome<Membership>> INIT_WITH_SECRET =
             post(

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,6 +41,9 @@ public final class HealthAssessor {
     private static final long MIN_REUSE_MILLIS = 1000;
 
     private static final long MAX_REUSE_MILLIS = 30_000;
+
+    /// After a start, a node reaches its live peers within this time.
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Host host;
     private final GossipLoop gossip;
@@ -121,7 +125,9 @@ public final class HealthAssessor {
                         relayed(connections),
                         failures,
                         this::cloneAtEitherEnd);
-        return mayHaveExpired() ? report.ofPossiblyExpiredNode() : report;
+        return mayHaveExpired() && tested.stream().allMatch(it -> it.route() == null)
+                ? report.ofPossiblyExpiredNode()
+                : report;
     }
 
     /// The node cannot know how long it was off, so silence since the start counts too.
@@ -131,7 +137,9 @@ public final class HealthAssessor {
             return false;
         }
         long uptimeNanos = host.nanoTime() - startNanos;
-        return !gossip.hasHeardSince(host.nanoTime() - Math.min(uptimeNanos, timeout.toNanos()));
+        return uptimeNanos >= RECONNECT_NANOS
+                && !gossip.hasHeardSince(
+                        host.nanoTime() - Math.min(uptimeNanos, timeout.toNanos()));
     }
 
     private Optional<Diagnosis> cloneAtEitherEnd(NodeId peer) {

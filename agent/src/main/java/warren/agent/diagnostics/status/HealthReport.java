@@ -139,7 +139,7 @@ public record HealthReport(
 
     static Diagnosis stranded() {
         return ProblemCode.PEER_UNREACHABLE
-                .of("none of the nodes that this node knows answers")
+                .of("no known node answers")
                 .because(
                         "this node is ephemeral and may have expired, and nodes that joined since then do not know it")
                 .fix(
