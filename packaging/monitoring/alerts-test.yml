@@ -156,21 +156,6 @@ tests:
             exp_annotations:
               summary: A network of cluster one is nearly full. Run `warren status` to see which.
 
-  - name: a burst and a trickle of drops do not alert
-    interval: 1m
-    input_series:
-      - {series: 'warren_tunnel_dropped_packets_total{instance="a", reason="replay"}', values: 0+60000x20}
-      - {series: 'warren_tunnel_dropped_packets_total{instance="b", reason="replay"}', values: 0x12 900000x8}
-      - {series: 'warren_tunnel_dropped_packets_total{instance="c", reason="replay"}', values: 0+60x20}
-    alert_rule_test:
-      - {alertname: WarrenTunnelDrops, eval_time: 15m, exp_alerts: []}
-      - alertname: WarrenTunnelDrops
-        eval_time: 16m
-        exp_alerts:
-          - exp_labels: {severity: warning, instance: a, reason: replay}
-            exp_annotations:
-              summary: The tunnel of a drops 1k packets per second (replay).
-
   - name: only long-lived invitations alert before they end
     interval: 5m
     input_series:
@@ -200,3 +185,18 @@ tests:
           - exp_labels: {severity: warning, instance: a, code: invitation-ended}
             exp_annotations:
               summary: a refuses hosts whose invitation has ended. Run `warren status` there.
+
+  - name: a burst and a trickle of drops do not alert
+    interval: 1m
+    input_series:
+      - {series: 'warren_tunnel_dropped_packets_total{instance="a", reason="replay"}', values: 0+60000x20}
+      - {series: 'warren_tunnel_dropped_packets_total{instance="b", reason="replay"}', values: 0x12 900000x8}
+      - {series: 'warren_tunnel_dropped_packets_total{instance="c", reason="replay"}', values: 0+60x20}
+    alert_rule_test:
+      - {alertname: WarrenTunnelDrops, eval_time: 15m, exp_alerts: []}
+      - alertname: WarrenTunnelDrops
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, reason: replay}
+            exp_annotations:
+              summary: The tunnel of a drops 1k packets per second (replay).

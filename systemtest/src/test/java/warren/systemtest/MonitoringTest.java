@@ -45,6 +45,7 @@ final class MonitoringTest {
                             WarrenNode.CONFIGURATION + "metrics = " + TARGET + "\n");
             a.init();
             b.join(a);
+            a.warren("invite").orFail();
             prometheus.awaitData("warren_members{state='alive'} == 2");
             prometheus.awaitData("warren_peer_latency_seconds{name='b'} > 0");
 
