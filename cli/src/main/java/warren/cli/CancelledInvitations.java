@@ -2,11 +2,13 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import warren.control.InvitationStatus;
 import warren.control.Membership;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
+import warren.control.api.CancellationReport;
 import warren.control.api.CancelledInvitation;
 import warren.control.api.Remedy;
 import warren.control.api.Routes;
@@ -14,14 +16,16 @@ import warren.control.api.Routes;
 /// Names the invitations that `evict` or `leave` ends, because a launch template may hold one.
 /// Finding them never fails the command.
 final class CancelledInvitations {
+    private static final int MAX_NAMED = 10;
+
     private CancelledInvitations() {}
 
-    static List<CancelledInvitation> byEviction(NodeRef evicted, Console console) {
+    static CancellationReport byEviction(NodeRef evicted, Console console) {
         try {
             return console.agent()
                     .call(Routes.CANCELLED_INVITATIONS, new NodeRequest(evicted.id()));
         } catch (IOException _) { // an earlier agent lacks the route
-            return List.of();
+            return new CancellationReport(List.of(), List.of());
         }
     }
 
@@ -36,43 +40,59 @@ final class CancelledInvitations {
         }
     }
 
-    static List<CancelledInvitation> byLeave(Membership left, List<InvitationStatus> open) {
-        return open.stream()
-                .map(
-                        it ->
-                                new CancelledInvitation(
-                                        it.id(),
-                                        left.name(),
-                                        it.expires(),
-                                        it.uses() - it.usedBy().size()))
-                .toList();
+    static CancellationReport byLeave(Membership left, List<InvitationStatus> open) {
+        List<CancelledInvitation> cancelled =
+                open.stream()
+                        .map(
+                                it ->
+                                        new CancelledInvitation(
+                                                it.id(),
+                                                left.name(),
+                                                it.expires(),
+                                                it.uses() - it.usedBy().size()))
+                        .toList();
+        return new CancellationReport(cancelled, List.of());
     }
 
-    static void warnAfterEviction(List<CancelledInvitation> cancelled, Console console) {
-        String all = "all earlier invitations have ended";
-        if (cancelled.isEmpty()) { // older and unreachable members do not list theirs
-            console.errors()
-                    .paragraph("note: ", all + ", so replace any that a template or script holds");
+    static void warnAfterEviction(CancellationReport report, Console console) {
+        List<String> evidence = describe(report);
+        List<String> silent = report.issuersNotAsked();
+        if (!silent.isEmpty()) {
+            String more =
+                    silent.size() > MAX_NAMED
+                            ? " and " + (silent.size() - MAX_NAMED) + " more"
+                            : "";
+            evidence.add(
+                    "any from these nodes, which are offline or too old to list theirs: "
+                            + String.join(
+                                    ", ", silent.subList(0, Math.min(MAX_NAMED, silent.size())))
+                            + more);
         }
-        warn(all + ", including these", cancelled, console);
+        warn("all earlier invitations have ended", evidence, console);
     }
 
-    static void warnAfterLeave(List<CancelledInvitation> cancelled, Console console) {
-        warn("this node's invitations have ended", cancelled, console);
-    }
-
-    private static void warn(String summary, List<CancelledInvitation> cancelled, Console console) {
-        if (cancelled.isEmpty()) {
-            return;
+    static void warnAfterLeave(CancellationReport report, Console console) {
+        if (!report.cancelledInvitations().isEmpty()) {
+            warn("this node's invitations have ended", describe(report), console);
         }
+    }
+
+    private static void warn(String summary, List<String> evidence, Console console) {
         console.errors().paragraph("note: ", summary);
         console.errors()
                 .details(
-                        cancelled.stream().map(CancelledInvitations::describe).toList(),
+                        evidence,
                         List.of(
                                 Remedy.of(
                                         "if a template or script holds one, replace it with a new invitation from a member",
                                         "warren invite")));
+    }
+
+    private static List<String> describe(CancellationReport report) {
+        return new ArrayList<>(
+                report.cancelledInvitations().stream()
+                        .map(CancelledInvitations::describe)
+                        .toList());
     }
 
     private static String describe(CancelledInvitation invitation) {

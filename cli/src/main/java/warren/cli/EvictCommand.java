@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
-import warren.control.api.CancelledInvitation;
+import warren.control.api.CancellationReport;
 import warren.control.api.Remedy;
 import warren.control.api.Removal;
 import warren.control.api.Routes;
@@ -49,7 +49,7 @@ final class EvictCommand {
         var route = arguments.has(FORCE) ? Routes.FORCE_EVICT : Routes.EVICT;
         NodeRef evicted = console.agent().call(route, new NodeRequest(wanted));
         SecretStatus status = new SecretProgress(console, json).await(seconds);
-        List<CancelledInvitation> cancelled = CancelledInvitations.byEviction(evicted, console);
+        CancellationReport cancelled = CancelledInvitations.byEviction(evicted, console);
         if (json) {
             console.out().println(new Removal(status, cancelled).jsonText());
         } else {

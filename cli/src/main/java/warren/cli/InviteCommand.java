@@ -8,8 +8,11 @@ import warren.control.InvitationStatus;
 import warren.control.InviteRequest;
 import warren.control.Message;
 import warren.control.NewInvitation;
+import warren.control.RefusedException;
 import warren.control.RevokeRequest;
+import warren.control.api.AgentClient;
 import warren.control.api.DialRequest;
+import warren.control.api.DialStatus;
 import warren.control.api.InvitationDetail;
 import warren.control.api.Routes;
 
@@ -104,6 +107,21 @@ final class InviteCommand {
                     each.expires());
         }
         table.print(console.out());
+        for (DialStatus dial : dials(console)) {
+            String error = dial.error() == null ? "" : ": " + dial.error();
+            console.out().println(dial.id() + " is dialing " + dial.dial() + error);
+        }
+    }
+
+    private static List<DialStatus> dials(Console console) throws IOException {
+        try {
+            return console.agent().call(Routes.INVITATION_DIALS);
+        } catch (RefusedException e) {
+            if (AgentClient.isUnknownRoute(e)) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     private static void revoke(Arguments arguments, Console console)

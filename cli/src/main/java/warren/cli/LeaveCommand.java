@@ -11,7 +11,7 @@ import warren.control.DeviceStatus;
 import warren.control.InvitationStatus;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
-import warren.control.api.CancelledInvitation;
+import warren.control.api.CancellationReport;
 import warren.control.api.Outcome;
 import warren.control.api.Remedy;
 import warren.control.api.Removal;
@@ -48,7 +48,7 @@ final class LeaveCommand {
                         ? console.callFor(Option.IF_NEEDED, Routes.LEAVE_IF_NEEDED, request)
                         : console.agent().call(Routes.LEAVE, request);
         Membership left = outcome.get();
-        List<CancelledInvitation> cancelled = CancelledInvitations.byLeave(left, open);
+        CancellationReport cancelled = CancelledInvitations.byLeave(left, open);
         if (arguments.has(Option.JSON)) {
             console.out().println(new Removal(outcome, cancelled).jsonText());
         } else if (outcome.isUnchanged()) {

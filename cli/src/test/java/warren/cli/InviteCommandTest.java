@@ -91,7 +91,10 @@ final class InviteCommandTest {
         agent.answer("/v1/leave", 200, new Membership("c", "n", "web", "i", "a").jsonText());
         String cancelled =
                 Message.jsonText(List.of(new CancelledInvitation("ab", "web", EXPIRES, 2)));
-        agent.answer("/v1/invitations/cancelled", 200, cancelled);
+        agent.answer(
+                "/v1/invitations/cancelled",
+                200,
+                "{\"cancelledInvitations\":" + cancelled + ",\"issuersNotAsked\":[\"old\"]}");
         agent.answer("/v1/evict", 200, new NodeRef("db", "cd").jsonText());
         agent.answer("/v1/secret", 200, "{\"epoch\":2,\"alive\":1,\"ready\":1}");
 
@@ -104,6 +107,7 @@ final class InviteCommandTest {
                     err.toString(UTF_8).contains("ab from web, which had 2 uses left"),
                     () -> err.toString(UTF_8));
         }
+        assertTrue(err.toString(UTF_8).contains("too old to list theirs: old"));
     }
 
     @ParameterizedTest

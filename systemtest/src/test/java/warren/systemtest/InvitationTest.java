@@ -17,6 +17,7 @@ import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
+import warren.lab.Machine;
 import warren.lab.Running;
 import warren.lab.WarrenNode;
 
@@ -96,6 +97,33 @@ final class InvitationTest {
         issuer.upgrade(Dist.launcher());
         first.upgrade(Dist.launcher());
         join(first).orFail();
+    }
+
+    @Test
+    void aCorrectedJoinReplacesOneThatWaitsForAMistypedDial() {
+        Machine machine = first.machine();
+        machine.write(
+                "/run/mistyped", issuer.warren("invite", "--dial", "10.9.0.99").orFail().out());
+        Running waiting =
+                machine.start(
+                        machine.file("/run/join.log"),
+                        Dist.launcher(),
+                        "join",
+                        "/run/mistyped",
+                        "--wait",
+                        "30m");
+        first.awaitProblem("still trying to join");
+        Await.until(
+                "the issuer lists the error",
+                () ->
+                        issuer.warren("invite", "list")
+                                .out()
+                                .contains("is dialing 10.9.0.99:51821: "));
+
+        String corrected = issuer.warren("invite", "--dial", "10.9.0.2").orFail().out();
+        first.warrenReading(corrected, "join", "-").orFail();
+        Await.until("the first command exits", () -> !waiting.isAlive());
+        assertTrue(waiting.output().contains("has replaced this join"), waiting::output);
     }
 
     private Command.Result join(WarrenNode node) {

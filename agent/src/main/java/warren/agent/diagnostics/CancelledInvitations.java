@@ -4,7 +4,9 @@ package warren.agent.diagnostics;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.problem.Refusal;
@@ -15,6 +17,7 @@ import warren.control.MalformedJsonException;
 import warren.control.MemberQuestion;
 import warren.control.Message;
 import warren.control.RefusedException;
+import warren.control.api.CancellationReport;
 import warren.control.api.CancelledInvitation;
 
 /// Asks all live members which of their invitations an eviction cancels. Members of earlier
@@ -26,14 +29,25 @@ record CancelledInvitations(
     /// Limits a response to about 10 kB.
     private static final int MAX_PER_NODE = 64;
 
-    List<CancelledInvitation> collect(String evictedId) throws RefusedException {
+    CancellationReport collect(String evictedId) throws RefusedException {
         List<CancelledInvitation> all = new ArrayList<>(local.apply(nodeId(evictedId)));
         var request = MemberQuestion.about(MemberQuestion.Ask.INVITATIONS, evictedId, null);
         List<Member> members = client.gossip().view().alive();
+        Set<NodeId> answered = new HashSet<>();
         for (var response : client.requestAll(members, request, DiagnosticClient.REQUEST_TIMEOUT)) {
             all.addAll(parse(response));
+            answered.add(response.sender().id());
         }
-        return all;
+        return new CancellationReport(
+                all,
+                client.gossip().view().listed().stream()
+                        .filter(
+                                it ->
+                                        !answered.contains(it.id())
+                                                && !it.id().toString().equals(evictedId))
+                        .map(it -> it.record().name())
+                        .sorted()
+                        .toList());
     }
 
     /// A member's text reaches the terminal, so it must have the expected form.

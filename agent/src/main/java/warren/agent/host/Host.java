@@ -208,9 +208,10 @@ public interface Host extends InstantSource {
 
     /// Listens on the join port until a connection begins with the greeting. See [JoinPort#dial].
     ///
-    /// @return null after the timeout
-    @Nullable JoinConnection awaitIssuer(int port, byte[] greeting, Duration timeout)
-            throws IOException;
+    /// @param giveUp polled several times per second
+    /// @return null after the timeout, or when it has given up
+    @Nullable JoinConnection awaitIssuer(
+            int port, byte[] greeting, Duration timeout, BooleanSupplier giveUp) throws IOException;
 
     /// Creates the listeners for DNS queries, on the host and inside containers.
     DnsListeners openDns(DnsHandler handler) throws IOException;

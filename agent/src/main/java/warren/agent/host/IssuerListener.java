@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.net.IpAddress;
 import warren.net.limit.PendingConnections;
@@ -20,6 +20,8 @@ import warren.net.limit.PendingConnections;
 /// connect, so each connection waits for the greeting on its own thread, and their number is
 /// limited.
 final class IssuerListener {
+    private static final int POLL_MILLIS = 100;
+
     private final ServerSocket server;
     private final byte[] greeting;
     private final PendingConnections<Socket> pending = new PendingConnections<>();
@@ -33,13 +35,15 @@ final class IssuerListener {
 
     /// Closes the listener and all other connections before it returns. Call it once.
     ///
-    /// @return null after the timeout
-    @Nullable JoinConnection await(Duration timeout) throws IOException {
+    /// @return null after the timeout, or when it has given up
+    @Nullable JoinConnection await(Duration timeout, BooleanSupplier giveUp) throws IOException {
         Socket chosen;
         try (server) {
-            acceptUntil(System.nanoTime() + timeout.toNanos());
-        } catch (SocketTimeoutException _) {
-            // The issuer has not come, unless it is just sending its greeting.
+            server.setSoTimeout(POLL_MILLIS);
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+            while (deadlineNanos - System.nanoTime() > 0 && !giveUp.getAsBoolean()) {
+                acceptOne();
+            }
         } catch (SocketException e) {
             if (issuer.get() == null) { // otherwise the issuer's thread has closed the listener
                 throw e;
@@ -55,21 +59,21 @@ final class IssuerListener {
         return kept;
     }
 
-    private void acceptUntil(long deadlineNanos) throws IOException {
-        long leftNanos;
-        while ((leftNanos = deadlineNanos - System.nanoTime()) > 0) {
-            server.setSoTimeout(1 + (int) TimeUnit.NANOSECONDS.toMillis(leftNanos));
-            Socket socket = server.accept();
-            open.add(socket);
-            Socket oldest =
-                    pending.add(
-                            socket,
-                            PendingConnections.source(IpAddress.of(socket.getInetAddress())));
-            if (oldest != null) {
-                JoinListener.close(oldest);
-            }
-            Thread.ofVirtual().name("join-greeting").start(() -> readGreeting(socket));
+    private void acceptOne() throws IOException {
+        Socket socket;
+        try {
+            socket = server.accept();
+        } catch (SocketTimeoutException _) {
+            return;
         }
+        open.add(socket);
+        Socket oldest =
+                pending.add(
+                        socket, PendingConnections.source(IpAddress.of(socket.getInetAddress())));
+        if (oldest != null) {
+            JoinListener.close(oldest);
+        }
+        Thread.ofVirtual().name("join-greeting").start(() -> readGreeting(socket));
     }
 
     private void readGreeting(Socket socket) {

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
@@ -294,9 +295,10 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public @Nullable JoinConnection awaitIssuer(int port, byte[] greeting, Duration timeout)
+    public @Nullable JoinConnection awaitIssuer(
+            int port, byte[] greeting, Duration timeout, BooleanSupplier giveUp)
             throws IOException {
-        return new IssuerListener(JoinListener.bind(port), greeting).await(timeout);
+        return new IssuerListener(JoinListener.bind(port), greeting).await(timeout, giveUp);
     }
 
     @Override

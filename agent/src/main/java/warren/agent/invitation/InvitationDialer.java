@@ -22,6 +22,7 @@ import warren.cluster.join.InvitationId;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
 import warren.control.RefusedException;
+import warren.control.api.DialStatus;
 import warren.control.text.UserText;
 
 /// Connects to the hosts named by `warren invite --dial`, until each has joined or its invitation
@@ -115,6 +116,12 @@ public final class InvitationDialer {
         }
     }
 
+    synchronized List<DialStatus> status() {
+        return dials.values().stream()
+                .map(it -> new DialStatus(it.id.toString(), it.target.toString(), it.lastFailure))
+                .toList();
+    }
+
     private Map<InvitationId, HostPort> targets() {
         Map<InvitationId, HostPort> targets = new LinkedHashMap<>();
         dials.forEach((id, dial) -> targets.put(id, dial.target));
@@ -135,11 +142,11 @@ public final class InvitationDialer {
         final InvitationId id;
         final HostPort target;
         volatile boolean finished;
+        volatile @Nullable String lastFailure;
         private final AtomicBoolean running = new AtomicBoolean();
         private volatile long dueNanos = host.nanoTime();
         private long eagerSinceNanos = dueNanos;
         private boolean hasReconnected;
-        private String lastFailure = "";
 
         Dial(InvitationId id, HostPort target) {
             this.id = id;
@@ -155,6 +162,7 @@ public final class InvitationDialer {
         private void run(List<NodeId> usedBy) {
             try {
                 attempt(usedBy);
+                lastFailure = null;
             } catch (IOException e) {
                 String failure = String.valueOf(e.getMessage());
                 Level level = failure.equals(lastFailure) ? Level.DEBUG : Level.INFO;

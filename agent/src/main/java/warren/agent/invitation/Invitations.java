@@ -74,6 +74,7 @@ public final class Invitations implements InvitationIssuer, Feature {
                 Routes.CREATE_INVITATION,
                 request -> new InvitationDetail(create(request, null), natWarning()));
         registry.addRoute(Routes.CREATE_DIALED_INVITATION, this::createDialed);
+        registry.addRoute(Routes.INVITATION_DIALS, _ -> dialer.status());
         registry.addRoute(Routes.REVOKE_INVITATION, this::revoke);
         registry.addFindings(Check.MEMBER, refused::problems);
         registry.addMetrics(this::addMetrics);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.BusySignal;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
+import warren.control.RefusedException;
 import warren.net.IpAddress;
 import warren.websocket.DialException;
 import warren.websocket.JoinStream;
@@ -73,7 +74,7 @@ public record FailedDial(
     public static JoinConnection connect(JoinAddress.Target target, Host host) throws IOException {
         try {
             return BusySignal.watch(target.dialer().dial(host));
-        } catch (DialException | Classified e) {
+        } catch (DialException | Classified | RefusedException e) {
             throw e;
         } catch (IOException e) {
             Cause cause =

@@ -7,10 +7,12 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
+import warren.agent.problem.Refusal;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.node.HostPort;
@@ -59,7 +61,10 @@ public sealed interface JoinAddress {
     }
 
     /// This host's own join port, to which the issuer of an invitation connects.
-    record Inbound(int port, InvitationId invitation) implements JoinAddress {
+    ///
+    /// @param superseded whether another request is waiting to replace this join
+    record Inbound(int port, InvitationId invitation, BooleanSupplier superseded)
+            implements JoinAddress {
         /// Longer than any pause between the issuer's attempts.
         public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -70,7 +75,11 @@ public sealed interface JoinAddress {
 
         private JoinConnection accept(Host host) throws IOException {
             JoinConnection issuer =
-                    host.awaitIssuer(port, Invitation.greeting(invitation), TIMEOUT);
+                    host.awaitIssuer(port, Invitation.greeting(invitation), TIMEOUT, superseded);
+            if (issuer == null && superseded.getAsBoolean()) {
+                throw Refusal.of(
+                        "cannot join: another init, join or leave has replaced this join", null);
+            }
             if (issuer == null) {
                 throw FailedDial.Cause.NOT_DIALED.error(
                         "no connection from the issuer in " + TIMEOUT.toSeconds() + " s");

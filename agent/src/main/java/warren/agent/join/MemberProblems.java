@@ -112,7 +112,8 @@ final class MemberProblems {
     static Diagnosis secondCluster() {
         return ProblemCode.SECOND_CLUSTER
                 .of("this host may have created a second cluster by mistake")
-                .because("an unknown node has asked for a member of its cluster at this address")
+                .because(
+                        "an unknown node has asked for a member of its cluster at this address in the last five minutes")
                 .fix(
                         "if this host replaces that member, reset it and any nodes that have joined it,"
                                 + " and paste an invitation from the other cluster",

@@ -2,11 +2,13 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// How often the `state` loop checks the state directory, and retries a node that cannot run.
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(3);
 
+    /// How long a request waits for an earlier one to end.
+    private static final Duration GIVE_WAY = Duration.ofSeconds(2);
+
     /// The response to `leave` if there was no node, or its state could not be read.
     static final Membership NO_MEMBERSHIP = new Membership("", "", "", "", "");
 
@@ -88,6 +93,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     /// Why the last join failed; null after a successful init, join or leave. Written under `lock`.
     private volatile @Nullable Diagnosis joinFailure;
+
+    /// Whether a join is contacting a member. Written under `lock`.
+    private volatile boolean joining;
 
     /// The routes that work whether or not this host belongs to a cluster.
     private final RouteTable routes = new RouteTable();
@@ -244,11 +252,14 @@ public final class Daemon implements AgentApi, AutoCloseable {
     Membership joinWith(Creation join) throws IOException {
         return createNode(
                 maker -> {
+                    joining = true;
                     try {
                         return join.make(maker);
                     } catch (IOException e) {
                         joinFailure = JoinCause.lastJoin(Refusal.detail(e));
                         throw e;
+                    } finally {
+                        joining = false;
                     }
                 });
     }
@@ -258,7 +269,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     Membership createNode(Creation creation) throws IOException {
-        if (!requestLock.tryLock()) {
+        if (!beginRequest()) {
             throw new RefusedException(
                     new Problem("another init or join is in progress", "wait for it", true));
         }
@@ -267,9 +278,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
             JoinedNode present = joined;
             if (present != null) {
                 String cluster = present.membership().cluster();
-                throw Refusal.of(
-                        "this machine is a node of cluster " + cluster + " already",
-                        "to create or join another cluster, run `warren leave` first");
+                throw RefusalDetail.of("this machine is a node of cluster " + cluster + " already")
+                        .fix("to create or join another cluster, run `warren leave` first")
+                        .fix("if the command only repeats an earlier one, add `--if-needed`")
+                        .exception();
             }
             Diagnosis reason = startProblem;
             if (reason != null) {
@@ -282,6 +294,16 @@ public final class Daemon implements AgentApi, AutoCloseable {
         }
     }
 
+    /// A join that only waits for its issuer notices the queued thread, and gives way.
+    private boolean beginRequest() throws InterruptedIOException {
+        try {
+            return requestLock.tryLock(GIVE_WAY.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the agent is stopping");
+        }
+    }
+
     private Membership make(Creation creation) throws IOException {
         NodeMaker.NewNode created;
         JoinedNode node;
@@ -289,7 +311,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
             Snapshot snapshot = kernel.snapshot();
             tunnel.use(TunnelName.choose(config.interfaceName(), files, snapshot));
             resources.requireFree(snapshot);
-            NodeMaker maker = new NodeMaker(host, config, kernel, files, unanswered);
+            NodeMaker maker =
+                    new NodeMaker(
+                            host, config, kernel, files, unanswered, requestLock::hasQueuedThreads);
             try {
                 resources.reservePorts();
                 created = creation.make(maker);
@@ -370,7 +394,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// between, it starts without a node, and what is left in the kernel disappears with the
     /// tunnel.
     Membership leave(LeaveRequest request) throws IOException {
-        if (!requestLock.tryLock()) {
+        if (!beginRequest()) {
             throw Refusal.of("an init, join or leave is in progress", "wait for it");
         }
         lock.lock();
@@ -407,7 +431,10 @@ public final class Daemon implements AgentApi, AutoCloseable {
             return StatusDetail.of(Status.failed(reason.line()), withSettings(List.of(reason)));
         }
         List<Diagnosis> problems =
-                Stream.of(stateProblem, joinFailure, metricsListener.problem())
+                Stream.of(
+                                stateProblem,
+                                joining ? JoinCause.running() : joinFailure,
+                                metricsListener.problem())
                         .flatMap(Stream::ofNullable)
                         .toList();
         return StatusDetail.of(Status.uninitialised(List.of()), withSettings(problems));

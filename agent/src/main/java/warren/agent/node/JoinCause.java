@@ -87,6 +87,15 @@ final class JoinCause {
         return new JoinCause(dials, credential).report(reason == null);
     }
 
+    /// What `status` reports during a join, which continues if its command is interrupted.
+    static Diagnosis running() {
+        return ProblemCode.JOIN_RUNNING
+                .of("this host is still trying to join a cluster")
+                .fix(
+                        "wait for the result, which usually takes less than a minute",
+                        "warren status --watch");
+    }
+
     /// The problem that `status` reports until the next join.
     static Diagnosis lastJoin(RefusalDetail refusal) {
         Diagnosis problem =
@@ -224,12 +233,12 @@ final class JoinCause {
                     new Row(
                             "the invitation's issuer did not connect to this host",
                             Remedy.of(
-                                    "allow inbound connections to "
-                                            + port
-                                            + " in this host's firewall and security group"),
+                                    "on the issuer, see whether the invitation is still open, and which address it dials",
+                                    "warren invite list"),
                             Remedy.of(
-                                    "on the issuer, check that the invitation is open, and that `--dial` named this host",
-                                    "warren invite list; journalctl -u warren | grep dial"));
+                                    "if the issuer dials this host, allow inbound connections to "
+                                            + port
+                                            + " in this host's firewall and security group"));
             case UNRESOLVED ->
                     new Row(
                             "this host cannot resolve the member's name",

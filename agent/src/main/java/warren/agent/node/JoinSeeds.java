@@ -3,6 +3,7 @@ package warren.agent.node;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
@@ -41,12 +42,17 @@ record JoinSeeds(List<JoinAddress> addresses) {
     }
 
     /// For an invitation whose issuer opens the connections.
-    static JoinSeeds inbound(@Nullable String via, Invitation invitation, AgentConfig config)
+    static JoinSeeds inbound(
+            @Nullable String via,
+            Invitation invitation,
+            AgentConfig config,
+            BooleanSupplier superseded)
             throws RefusedException {
         if (via != null) {
             throw Refusal.of("the issuer of this invitation connects to this host", "omit --via");
         }
-        return new JoinSeeds(List.of(new JoinAddress.Inbound(config.joinPort(), invitation.id())));
+        return new JoinSeeds(
+                List.of(new JoinAddress.Inbound(config.joinPort(), invitation.id(), superseded)));
     }
 
     private static JoinSeeds of(

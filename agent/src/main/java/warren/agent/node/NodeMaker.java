@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
@@ -62,13 +63,22 @@ final class NodeMaker {
     private final AgentConfig config;
     private final NodeFiles files;
     private final Snapshot snapshot;
+    private final BooleanSupplier superseded;
     private RangeCheck ranges;
     private @Nullable Attempt attempt;
 
     /// @param last what [#unansweredAttempt()] of the previous maker returned
-    NodeMaker(Host host, AgentConfig config, Kernel kernel, NodeFiles files, @Nullable Attempt last)
+    /// @param superseded whether another request is waiting for this one to end
+    NodeMaker(
+            Host host,
+            AgentConfig config,
+            Kernel kernel,
+            NodeFiles files,
+            @Nullable Attempt last,
+            BooleanSupplier superseded)
             throws IOException {
         this.attempt = last;
+        this.superseded = superseded;
         this.config = config;
         this.host = host;
         this.files = files;
@@ -172,7 +182,7 @@ final class NodeMaker {
         content(settings(request, invitation.seeds(), null), keys, invitation.cluster(), 1);
         JoinSeeds seeds =
                 invitation.isDialed()
-                        ? JoinSeeds.inbound(request.via(), invitation, config)
+                        ? JoinSeeds.inbound(request.via(), invitation, config, superseded)
                         : seeds(request, invitation.seeds(), invitation.entryPoint());
         Redeemer.Redeemed redeemed =
                 redeemer.redeem(

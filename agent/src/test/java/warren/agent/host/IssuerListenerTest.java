@@ -43,7 +43,8 @@ class IssuerListenerTest {
                 Socket foreign = connect(new byte[] {1, 2, 4});
                 Socket issuer = connect(GREETING);
                 JoinConnection accepted =
-                        new IssuerListener(server, GREETING).await(Duration.ofSeconds(50))) {
+                        new IssuerListener(server, GREETING)
+                                .await(Duration.ofSeconds(50), () -> false)) {
             accepted.write(new byte[] {7});
             assertEquals(7, issuer.getInputStream().read());
             assertEquals(-1, silent.getInputStream().read());
@@ -69,7 +70,7 @@ class IssuerListenerTest {
                     thread.submit(
                             () ->
                                     new IssuerListener(server, GREETING)
-                                            .await(Duration.ofSeconds(50)));
+                                            .await(Duration.ofSeconds(50), () -> false));
             for (int i = 0; i < 300; i++) {
                 flood.add(connect());
             }
@@ -85,7 +86,7 @@ class IssuerListenerTest {
 
     @Test
     void freesThePortAfterTheTimeout() throws IOException {
-        assertNull(new IssuerListener(server, GREETING).await(Duration.ofMillis(20)));
+        assertNull(new IssuerListener(server, GREETING).await(Duration.ofMillis(20), () -> false));
         assertTrue(server.isClosed());
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -579,10 +580,14 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public @Nullable JoinConnection awaitIssuer(int port, byte[] greeting, Duration timeout) {
+    public @Nullable JoinConnection awaitIssuer(
+            int port, byte[] greeting, Duration timeout, BooleanSupplier giveUp) {
         awaitedGreeting = greeting;
         fromIssuer = null;
-        await(() -> fromIssuer != null, Duration.ofMillis(10).toNanos(), timeout.toNanos());
+        await(
+                () -> fromIssuer != null || giveUp.getAsBoolean(),
+                Duration.ofMillis(10).toNanos(),
+                timeout.toNanos());
         awaitedGreeting = null;
         return fromIssuer;
     }

@@ -157,6 +157,8 @@ class IfNeededTest extends TwoPermanentNodes {
         assertRefused(
                 "on network warren", a, Routes.ADD_DEVICE_IF_NEEDED, laptop(KEY, "back", null));
         assertRefused("without --ttl", a, Routes.ADD_DEVICE_IF_NEEDED, laptop(KEY, null, 60L));
+        pass(5);
+        assertRefused("a has a device", b, Routes.REMOVE_DEVICE_IF_NEEDED, new DeviceRef("laptop"));
         twice(a, Routes.REMOVE_DEVICE_IF_NEEDED, new DeviceRef("laptop"));
 
         a.daemon().call(Routes.ADD_DEVICE, laptop(KEY, "back", null));

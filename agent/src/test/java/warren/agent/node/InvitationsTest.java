@@ -47,6 +47,7 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.Status;
+import warren.control.api.CancellationReport;
 import warren.control.api.CancelledInvitation;
 import warren.control.api.Routes;
 
@@ -311,7 +312,11 @@ final class InvitationsTest {
         api().call(Routes.REVOKE_INVITATION, new RevokeRequest(invite(1).id()));
         agents.pass(Duration.ofSeconds(10));
         var expected =
-                List.of(new CancelledInvitation(template.id(), "issuer", template.expires(), 4));
+                new CancellationReport(
+                        List.of(
+                                new CancelledInvitation(
+                                        template.id(), "issuer", template.expires(), 4)),
+                        List.of());
 
         first.daemon().call(Routes.EVICT, new NodeRequest("second"));
         assertEquals(
@@ -323,9 +328,19 @@ final class InvitationsTest {
                 expected,
                 first.daemon().call(Routes.CANCELLED_INVITATIONS, new NodeRequest(evicted)));
 
+        agents.cutOff(issuer);
+        assertEquals(
+                new CancellationReport(List.of(), List.of("issuer")),
+                first.daemon().call(Routes.CANCELLED_INVITATIONS, new NodeRequest(evicted)));
+        agents.unite();
+
         String next = api().call(Routes.EVICT, new NodeRequest("first")).id();
         var later = api().call(Routes.CANCELLED_INVITATIONS, new NodeRequest(next));
-        assertEquals(List.of(1), later.stream().map(CancelledInvitation::remainingUses).toList());
+        assertEquals(
+                List.of(1),
+                later.cancelledInvitations().stream()
+                        .map(CancelledInvitation::remainingUses)
+                        .toList());
     }
 
     @Test

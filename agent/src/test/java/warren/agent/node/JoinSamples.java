@@ -33,7 +33,10 @@ public final class JoinSamples {
                                         new JoinAddress.Tcp(new HostPort("host-a.example", 51820))))
                         .map(it -> JoinCause.lastJoin(explain(it)));
         return Stream.concat(
-                        joins, Stream.of(Daemon.crashed(new IllegalStateException("no record"))))
+                        joins,
+                        Stream.of(
+                                JoinCause.running(),
+                                Daemon.crashed(new IllegalStateException("no record"))))
                 .toList();
     }
 

@@ -109,6 +109,8 @@ public final class Routes {
                     object(DialRequest.class),
                     object(InvitationDetail.class),
                     QUICK);
+    public static final Route<Empty, List<DialStatus>> INVITATION_DIALS =
+            get("/v1/invitations/dial", array(DialStatus.class), QUICK);
     public static final Route<RevokeRequest, InvitationStatus> REVOKE_INVITATION =
             post(
                     "/v1/invitations/revoke",
@@ -116,11 +118,11 @@ public final class Routes {
                     object(InvitationStatus.class),
                     QUICK);
 
-    public static final Route<NodeRequest, List<CancelledInvitation>> CANCELLED_INVITATIONS =
+    public static final Route<NodeRequest, CancellationReport> CANCELLED_INVITATIONS =
             post(
                     "/v1/invitations/cancelled",
                     object(NodeRequest.class),
-                    array(CancelledInvitation.class),
+                    object(CancellationReport.class),
                     QUICK);
 
     public static final Route<Empty, SecretStatus> SECRET =

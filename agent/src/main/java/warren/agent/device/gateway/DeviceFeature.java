@@ -29,10 +29,13 @@ import warren.agent.port.PortTable;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.ContainerNetwork;
+import warren.control.ClusterContainer;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.NewDevice;
+import warren.control.RefusedException;
+import warren.control.api.ContainerDetail;
 import warren.control.api.Diagnosis;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
@@ -311,7 +314,26 @@ public record DeviceFeature(
             return Outcome.changed(remove(request));
         }
         requireRemovalsDone(); // an earlier attempt may have failed halfway
+        refuseIfListedElsewhere(request.name());
         return Outcome.unchanged(null);
+    }
+
+    /// Success would suggest that the device has no access. Gossip does not say whether a name
+    /// belongs to a device or to a container.
+    private void refuseIfListedElsewhere(String name) throws RefusedException {
+        core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+        for (ContainerDetail each : names.containers()) {
+            ClusterContainer listed = each.container();
+            if (listed.name().equalsIgnoreCase(name)
+                    && !listed.nodeId().equals(core.self().toString())) {
+                throw Refusal.of(
+                        "this node has no device with that name, but "
+                                + listed.node()
+                                + " has a device or container named "
+                                + listed.name(),
+                        "remove a device on its gateway");
+            }
+        }
     }
 
     private void requireRemovalsDone() throws IOException {

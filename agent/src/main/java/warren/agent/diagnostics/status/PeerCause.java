@@ -60,7 +60,8 @@ record PeerCause(
 
     static final Remedy RECONNECT =
             Remedy.of(
-                    "if all nodes changed address, pipe `warren invite` from another node into `warren join -` on this node");
+                    "if all nodes changed address, pipe `warren invite` from another node into `warren join -` on this node,"
+                            + " or replace a lost public node with `warren invite --dial HOST` here");
 
     static final Remedy ENTRY_POINT =
             Remedy.of(
@@ -288,7 +289,9 @@ record PeerCause(
         String relay = peer.silentRelays().stream().findFirst().orElse("");
         return when(condition && !relay.isEmpty(), code, silence())
                 .because("this node does not reach its relay " + relay + " either")
-                .fix("test the relay from this node", "warren why " + ShellText.quote(relay));
+                .fix("test the relay from this node", "warren why " + ShellText.quote(relay))
+                .fix(
+                        "if the relay is gone for good, pipe `warren invite --dial HOST` from both nodes into `warren join -` on a new public host");
     }
 
     private CauseRow noCommonIpVersion(boolean condition, ProblemCode code) {

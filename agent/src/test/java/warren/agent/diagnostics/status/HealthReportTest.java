@@ -305,6 +305,6 @@ class HealthReportTest {
         var peer = evidence(member(1, MemberState.ALIVE), 90, "BOTH_BEHIND_NAT RELAY_SILENT", side);
         Diagnosis found = assess(null, 1, List.of(peer)).getFirst();
         assertEquals("no-relay", found.code());
-        assertEquals("test the relay from this node: `warren why hub`", found.remedy());
+        assertEquals("warren why hub", found.remedies().getFirst().command());
     }
 }
