@@ -25,6 +25,10 @@ final class CancelledInvitations {
             return console.agent()
                     .call(Routes.CANCELLED_INVITATIONS, new NodeRequest(evicted.id()));
         } catch (IOException _) { // an earlier agent lacks the route
+            console.errors()
+                    .paragraph(
+                            "note: ",
+                            "the running agent cannot list the invitations that this eviction ends");
             return new CancellationReport(List.of(), List.of());
         }
     }

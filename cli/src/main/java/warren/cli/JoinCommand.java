@@ -2,15 +2,12 @@
 package warren.cli;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
-import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.api.EphemeralJoinRequest;
 import warren.control.api.JoinOptions;
@@ -39,9 +36,6 @@ final class JoinCommand {
                     "--forget-after",
                     "DURATION",
                     "how long an ephemeral node may be unreachable (default: 10m)");
-
-    /// Members accept one attempt per address in this time.
-    private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
     static final Subcommand COMMAND =
             new Subcommand(
@@ -87,7 +81,8 @@ final class JoinCommand {
         try (Interruption _ =
                 new Interruption(() -> console.printError(interrupted(console, wait)))) {
             Long seconds = forgetAfter == null ? null : (Long) forgetAfter.toSeconds();
-            outcome = join(new JoinOptions(request, seconds), arguments, wait, console);
+            var options = new JoinOptions(request, seconds);
+            outcome = JoinRetry.run(() -> attempt(options, arguments, console), wait, console);
         }
         Membership membership = outcome.get();
         if (arguments.has(Option.JSON)) {
@@ -156,30 +151,6 @@ final class JoinCommand {
         return null;
     }
 
-    /// Retries temporary failures until `wait` has passed, and reports each new reason once.
-    private static Outcome<Membership> join(
-            JoinOptions request, Arguments arguments, Duration wait, Console console)
-            throws IOException {
-        long deadline = System.nanoTime() + wait.toNanos();
-        String reported = "";
-        while (true) {
-            try {
-                return attempt(request, arguments, console);
-            } catch (RefusedException e) {
-                long left = deadline - System.nanoTime();
-                if (!e.problem().retryable() || left <= 0) {
-                    throw e;
-                }
-                String error = StartupFailure.explain(e, console.config()).problem().error();
-                if (!error.equals(reported)) {
-                    reported = error;
-                    console.warn(reported + "; retrying");
-                }
-                sleep(Math.min(left, RETRY_PAUSE.toNanos()));
-            }
-        }
-    }
-
     /// Uses the oldest route that has the options.
     private static Outcome<Membership> attempt(
             JoinOptions request, Arguments arguments, Console console) throws IOException {
@@ -196,15 +167,6 @@ final class JoinCommand {
                         EPHEMERAL,
                         Routes.JOIN_EPHEMERAL,
                         new EphemeralJoinRequest(request.join(), seconds));
-    }
-
-    private static void sleep(long nanos) throws InterruptedIOException {
-        try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting to join");
-        }
     }
 
     /// What to tell the user after Ctrl-C. The agent continues the join without the command.

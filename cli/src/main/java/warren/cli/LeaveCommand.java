@@ -33,6 +33,7 @@ final class LeaveCommand {
     private LeaveCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
+        LatestCommand.claim(console);
         ControlClient agent = console.client();
         boolean force = arguments.has(FORCE);
         String cutOff =

@@ -11,6 +11,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +141,21 @@ final class InviteCommandTest {
         agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
         run(Exit.FAILED, "join -");
         assertEquals(2, agent.requests().size());
+    }
+
+    @Test
+    void aLaterLeaveEndsAWaitingJoin() throws Exception {
+        agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            Future<String> waiting = thread.submit(() -> run(Exit.FAILED, "join - --wait 30s"));
+            while (agent.requests().isEmpty() && !waiting.isDone()) {
+                Thread.sleep(10);
+            }
+            run(Exit.FAILED, "leave");
+            waiting.get();
+        }
+        assertTrue(
+                err.toString(UTF_8).contains("has replaced this join"), () -> err.toString(UTF_8));
     }
 
     @Test

@@ -126,6 +126,30 @@ final class InvitationTest {
         assertTrue(waiting.output().contains("has replaced this join"), waiting::output);
     }
 
+    @Test
+    void aJoinWaitsForItsIssuerAcrossARestartUntilLeaveEndsIt() {
+        Machine machine = first.machine();
+        machine.write(
+                "/run/mistyped", issuer.warren("invite", "--dial", "10.9.0.99").orFail().out());
+        Running waiting =
+                machine.start(
+                        machine.file("/run/join.log"),
+                        Dist.launcher(),
+                        "join",
+                        "/run/mistyped",
+                        "--wait",
+                        "30m");
+        first.awaitProblem("still trying to join");
+
+        assertFalse(first.warren("doctor").out().contains("join-port-in-use"));
+        first.stopAgent("KILL");
+        first.startAgent();
+        first.awaitProblem("still trying to join");
+
+        first.warren("leave").orFail();
+        Await.until("the join exits", () -> !waiting.isAlive());
+    }
+
     private Command.Result join(WarrenNode node) {
         return node.warrenReading(invitation, "join", "-");
     }

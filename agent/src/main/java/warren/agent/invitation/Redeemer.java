@@ -59,6 +59,15 @@ public final class Redeemer {
         }
     }
 
+    /// False for text that is no valid invitation.
+    public static boolean isDialed(String text) {
+        try {
+            return Invitation.parse(text).isDialed();
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
     /// The identity with which the node must join.
     public Identity identity() {
         return identity;

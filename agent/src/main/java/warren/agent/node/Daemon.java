@@ -21,6 +21,7 @@ import warren.agent.config.check.RunningSettings;
 import warren.agent.feature.Check;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.invitation.Redeemer;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.key.KeyRotation;
@@ -44,6 +45,7 @@ import warren.control.api.BuildInfo;
 import warren.control.api.Diagnosis;
 import warren.control.api.DoctorDetail;
 import warren.control.api.JoinOptions;
+import warren.control.api.Outcome;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Route;
 import warren.control.api.Routes;
@@ -58,11 +60,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// How often the `state` loop checks the state directory, and retries a node that cannot run.
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(3);
 
-    /// How long a request waits for an earlier one to end.
-    private static final Duration GIVE_WAY = Duration.ofSeconds(2);
+    /// How long a request waits for an earlier one, such as the last attempt of a `join --wait`.
+    private static final Duration GIVE_WAY = Duration.ofSeconds(10);
 
     /// The response to `leave` if there was no node, or its state could not be read.
-    static final Membership NO_MEMBERSHIP = new Membership("", "", "", "", "");
+    private static final Membership NO_MEMBERSHIP = new Membership("", "", "", "", "");
 
     private final Host host;
     private final AgentConfig config;
@@ -94,8 +96,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// Why the last join failed; null after a successful init, join or leave. Written under `lock`.
     private volatile @Nullable Diagnosis joinFailure;
 
-    /// Whether a join is contacting a member. Written under `lock`.
-    private volatile boolean joining;
+    /// What a running join is waiting for; null if there is none. Written under `lock`.
+    private volatile @Nullable Diagnosis joining;
 
     /// The routes that work whether or not this host belongs to a cluster.
     private final RouteTable routes = new RouteTable();
@@ -249,17 +251,19 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     /// Like [#createNode], but `status` reports a failure.
-    Membership joinWith(Creation join) throws IOException {
+    Membership joinWith(JoinRequest request, Creation join) throws IOException {
         return createNode(
                 maker -> {
-                    joining = true;
+                    joining =
+                            JoinCause.running(
+                                    Redeemer.isDialed(request.token()), config.joinPort());
                     try {
                         return join.make(maker);
                     } catch (IOException e) {
                         joinFailure = JoinCause.lastJoin(Refusal.detail(e));
                         throw e;
                     } finally {
-                        joining = false;
+                        joining = null;
                     }
                 });
     }
@@ -278,10 +282,9 @@ public final class Daemon implements AgentApi, AutoCloseable {
             JoinedNode present = joined;
             if (present != null) {
                 String cluster = present.membership().cluster();
-                throw RefusalDetail.of("this machine is a node of cluster " + cluster + " already")
-                        .fix("to create or join another cluster, run `warren leave` first")
-                        .fix("if the command only repeats an earlier one, add `--if-needed`")
-                        .exception();
+                throw Refusal.of(
+                        "this machine is a node of cluster " + cluster + " already",
+                        "to create or join another cluster, run `warren leave` first");
             }
             Diagnosis reason = startProblem;
             if (reason != null) {
@@ -354,17 +357,12 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 .call(route, request);
     }
 
-    /// Null unless a node runs.
-    @Nullable JoinedNode node() {
+    /// Null unless a node runs. Waits for a request in progress, which may be creating the node.
+    @Nullable JoinedNode node() throws InterruptedIOException {
+        if (joined == null && beginRequest()) {
+            requestLock.unlock();
+        }
         return joined;
-    }
-
-    /// Whether this machine has a node or the remains of one, or is just getting one.
-    boolean hasNode() {
-        return requestLock.isLocked()
-                || joined != null
-                || startProblem != null
-                || stateProblem != null;
     }
 
     /// @throws RefusedException if this machine is not a node, or its node cannot run
@@ -390,15 +388,25 @@ public final class Daemon implements AgentApi, AutoCloseable {
         return cni.answer(request);
     }
 
+    Membership leave(LeaveRequest request) throws IOException {
+        return leave(request, false).get();
+    }
+
     /// Deletes the membership on disk before it cleans up the kernel. If the agent stops in
     /// between, it starts without a node, and what is left in the kernel disappears with the
     /// tunnel.
-    Membership leave(LeaveRequest request) throws IOException {
+    Outcome<Membership> leave(LeaveRequest request, boolean ifNeeded) throws IOException {
+        boolean endsJoin = joining != null;
         if (!beginRequest()) {
             throw Refusal.of("an init, join or leave is in progress", "wait for it");
         }
         lock.lock();
         try {
+            boolean hasNode = joined != null || startProblem != null || stateProblem != null;
+            if (!hasNode && (ifNeeded || endsJoin) && !request.force()) {
+                joinFailure = null;
+                return new Outcome<>(NO_MEMBERSHIP, endsJoin);
+            }
             Membership ended = NO_MEMBERSHIP;
             if (joined != null || !request.force()) {
                 JoinedNode node = running();
@@ -414,7 +422,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             startProblem = null;
             stateProblem = null;
             LOG.log(Level.INFO, "left the cluster");
-            return ended;
+            return new Outcome<>(ended, hasNode || endsJoin);
         } finally {
             lock.unlock();
             requestLock.unlock();
@@ -430,10 +438,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
         if (reason != null) {
             return StatusDetail.of(Status.failed(reason.line()), withSettings(List.of(reason)));
         }
+        Diagnosis running = joining;
         List<Diagnosis> problems =
                 Stream.of(
                                 stateProblem,
-                                joining ? JoinCause.running() : joinFailure,
+                                running != null ? running : joinFailure,
                                 metricsListener.problem())
                         .flatMap(Stream::ofNullable)
                         .toList();

@@ -88,12 +88,21 @@ final class JoinCause {
     }
 
     /// What `status` reports during a join, which continues if its command is interrupted.
-    static Diagnosis running() {
-        return ProblemCode.JOIN_RUNNING
-                .of("this host is still trying to join a cluster")
-                .fix(
-                        "wait for the result, which usually takes less than a minute",
-                        "warren status --watch");
+    static Diagnosis running(boolean dialed, int joinPort) {
+        Diagnosis problem =
+                ProblemCode.JOIN_RUNNING
+                        .of("this host is still trying to join a cluster")
+                        .fix(
+                                "wait for the result, which usually takes less than a minute",
+                                "warren status --watch");
+        return dialed
+                ? problem.because(
+                                "it waits for the invitation's issuer to connect to TCP port "
+                                        + joinPort)
+                        .fix(
+                                "on the issuer, see which address it dials, and why that fails",
+                                "warren invite list")
+                : problem;
     }
 
     /// The problem that `status` reports until the next join.

@@ -13,7 +13,6 @@ import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
-import warren.control.LeaveRequest;
 import warren.control.Membership;
 import warren.control.RefusedException;
 import warren.control.api.JoinOptions;
@@ -35,13 +34,8 @@ record MembershipRoutes(Daemon daemon) {
                         join(new JoinOptions(request.join(), request.forgetAfterSeconds()), false));
         routes.add(Routes.JOIN_IF_NEEDED, request -> join(request, true));
         routes.add(Routes.JOIN_WITH_SECRET, this::joinWithSecret);
-        routes.add(Routes.LEAVE, this::leave);
-        routes.add(
-                Routes.LEAVE_IF_NEEDED,
-                request ->
-                        daemon.hasNode() || request.force()
-                                ? leave(request)
-                                : Outcome.unchanged(Daemon.NO_MEMBERSHIP));
+        routes.add(Routes.LEAVE, request -> daemon.leave(request, false));
+        routes.add(Routes.LEAVE_IF_NEEDED, request -> daemon.leave(request, true));
     }
 
     private Outcome<Membership> initIfNeeded(InitRequest request) throws IOException {
@@ -105,7 +99,8 @@ record MembershipRoutes(Daemon daemon) {
     private Outcome<Membership> create(
             JoinRequest request, Credential kind, @Nullable Duration forgetAfter)
             throws IOException {
-        return Outcome.changed(daemon.joinWith(maker -> maker.joining(request, kind, forgetAfter)));
+        return Outcome.changed(
+                daemon.joinWith(request, maker -> maker.joining(request, kind, forgetAfter)));
     }
 
     /// Null for a permanent node.
@@ -116,10 +111,5 @@ record MembershipRoutes(Daemon daemon) {
         } catch (IllegalArgumentException e) {
             throw Refusal.of(String.valueOf(e.getMessage()), null);
         }
-    }
-
-    private Outcome<Membership> leave(LeaveRequest request) throws IOException {
-        boolean hadNode = daemon.hasNode();
-        return new Outcome<>(daemon.leave(request), hadNode);
     }
 }

@@ -35,7 +35,7 @@ public final class JoinSamples {
         return Stream.concat(
                         joins,
                         Stream.of(
-                                JoinCause.running(),
+                                JoinCause.running(true, 51821),
                                 Daemon.crashed(new IllegalStateException("no record"))))
                 .toList();
     }
