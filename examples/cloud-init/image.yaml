@@ -18,4 +18,4 @@ runcmd:
     done
     # Copies of a node would share its identity, so delete whatever a test has left in the image.
     warren leave --force
-    rm -f /etc/warren-invitation /etc/warren-secret
+    rm -f /etc/warren-invitation /etc/warren-secret /var/lib/warren/handshake-*

@@ -89,7 +89,7 @@ final class CancelledInvitations {
                         List.of(
                                 Remedy.of(
                                         "if a template or script holds one, replace it with a new invitation from a member",
-                                        "warren invite")));
+                                        "warren invite --uses N --ttl DURATION")));
     }
 
     private static List<String> describe(CancellationReport report) {

@@ -55,7 +55,6 @@ final class InitCommand {
                         arguments.value(NETWORK),
                         arguments.values(Option.ENDPOINT),
                         arguments.has(Option.ALLOW_OVERLAP));
-        LatestCommand.claim(console);
         String secretFile = arguments.value(Option.SECRET_FILE);
         Outcome<Membership> outcome =
                 secretFile != null

@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
 import warren.control.Membership;
 import warren.control.RefusedException;
 import warren.control.api.Outcome;
+import warren.control.api.Routes;
+import warren.control.api.StatusDetail;
+import warren.control.api.WaitingJoins;
 
 /// Implements `warren join --wait`.
 final class JoinRetry {
@@ -25,15 +28,27 @@ final class JoinRetry {
     /// Retries temporary failures until `wait` has passed, and reports each new reason once.
     static Outcome<Membership> run(Attempt attempt, Duration wait, Console console)
             throws IOException {
-        LatestCommand command = LatestCommand.claim(console);
-        long deadline = System.nanoTime() + wait.toNanos();
+        WaitingJoins waiting = WaitingJoins.nextTo(console.socket());
+        waiting.withdraw(); // a killed command may have had the same process ID
+        try {
+            return retry(attempt, System.nanoTime() + wait.toNanos(), waiting, console);
+        } finally {
+            waiting.withdraw();
+        }
+    }
+
+    private static Outcome<Membership> retry(
+            Attempt attempt, long deadlineNanos, WaitingJoins waiting, Console console)
+            throws IOException {
         String reported = "";
         while (true) {
+            if (deadlineNanos - System.nanoTime() > 0 && !waiting.renew()) {
+                throw cancelled();
+            }
             try {
                 return attempt.run();
             } catch (IOException e) {
-                long left = deadline - System.nanoTime();
-                if (!isTemporary(e) || left <= 0) {
+                if (!isTemporary(e) || deadlineNanos - System.nanoTime() <= 0) {
                     throw e;
                 }
                 String error =
@@ -46,13 +61,30 @@ final class JoinRetry {
                     reported = error;
                     console.warn(reported + "; retrying");
                 }
-                sleep(Math.min(left, PAUSE.toNanos()));
             }
-            if (command.isReplaced()) {
-                throw new IOException(
-                        "cannot join: another init, join or leave has replaced this join");
-            }
+            pause(deadlineNanos, waiting, console);
         }
+    }
+
+    /// Also waits for another command's join, which the next attempt could displace.
+    private static void pause(long deadlineNanos, WaitingJoins waiting, Console console)
+            throws IOException {
+        do {
+            sleep(Math.min(deadlineNanos - System.nanoTime(), PAUSE.toNanos()));
+            if (!waiting.renew()) {
+                throw cancelled();
+            }
+        } while (deadlineNanos - System.nanoTime() > 0 && isAgentJoining(console));
+    }
+
+    private static boolean isAgentJoining(Console console) {
+        StatusDetail status = StatusExtras.ask(console, Routes.STATUS);
+        return status != null
+                && status.diagnoses().stream().anyMatch(it -> it.code().equals("join-running"));
+    }
+
+    private static IOException cancelled() {
+        return new IOException("cannot join: `warren leave` has cancelled this join");
     }
 
     /// The connection to the agent ends early if the agent restarts.

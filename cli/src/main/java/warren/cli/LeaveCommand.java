@@ -16,6 +16,7 @@ import warren.control.api.Outcome;
 import warren.control.api.Remedy;
 import warren.control.api.Removal;
 import warren.control.api.Routes;
+import warren.control.api.WaitingJoins;
 
 /// `warren leave`: ends this machine's membership. It can join again, as a new node.
 final class LeaveCommand {
@@ -33,7 +34,12 @@ final class LeaveCommand {
     private LeaveCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
-        LatestCommand.claim(console);
+        boolean endedJoin = WaitingJoins.nextTo(console.socket()).cancelAll();
+        if (endedJoin) {
+            console.errors()
+                    .paragraph(
+                            "note: ", "cancelled a `warren join --wait` that was still retrying");
+        }
         ControlClient agent = console.client();
         boolean force = arguments.has(FORCE);
         String cutOff =
@@ -45,10 +51,13 @@ final class LeaveCommand {
         List<InvitationStatus> open = CancelledInvitations.open(console);
         var request = new LeaveRequest(force);
         Outcome<Membership> outcome =
-                arguments.has(Option.IF_NEEDED)
+                arguments.has(Option.IF_NEEDED) || endedJoin
                         ? console.callFor(Option.IF_NEEDED, Routes.LEAVE_IF_NEEDED, request)
                         : console.agent().call(Routes.LEAVE, request);
         Membership left = outcome.get();
+        if (endedJoin) {
+            outcome = Outcome.changed(left);
+        }
         CancellationReport cancelled = CancelledInvitations.byLeave(left, open);
         if (arguments.has(Option.JSON)) {
             console.out().println(new Removal(outcome, cancelled).jsonText());

@@ -29,6 +29,8 @@ import warren.control.NodeRef;
 import warren.control.Problem;
 import warren.control.api.CancelledInvitation;
 import warren.control.api.InvitationDetail;
+import warren.control.api.Outcome;
+import warren.control.api.WaitingJoins;
 
 final class InviteCommandTest {
     private static final String EXPIRES = "2030-01-02T03:04:05Z";
@@ -144,18 +146,24 @@ final class InviteCommandTest {
     }
 
     @Test
-    void aLaterLeaveEndsAWaitingJoin() throws Exception {
+    void onlyLeaveEndsAWaitingJoin() throws Exception {
+        agent.answer(
+                "/v1/leave/if-needed",
+                200,
+                Outcome.unchanged(new Membership("", "", "", "", "")).jsonText());
         agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             Future<String> waiting = thread.submit(() -> run(Exit.FAILED, "join - --wait 30s"));
             while (agent.requests().isEmpty() && !waiting.isDone()) {
                 Thread.sleep(10);
             }
-            run(Exit.FAILED, "leave");
+            run(Exit.FAILED, "init");
+            assertEquals(1, WaitingJoins.nextTo(socket).processes().size());
+            run(Exit.DONE, "leave");
             waiting.get();
         }
         assertTrue(
-                err.toString(UTF_8).contains("has replaced this join"), () -> err.toString(UTF_8));
+                err.toString(UTF_8).contains("has cancelled this join"), () -> err.toString(UTF_8));
     }
 
     @Test

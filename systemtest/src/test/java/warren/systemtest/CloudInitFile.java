@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import warren.lab.Await;
 import warren.lab.Machine;
 import warren.lab.Running;
@@ -30,9 +32,17 @@ record CloudInitFile(String yaml) {
 
     /// Starts the script with Warren on the path, so that it skips the installation.
     Running start(WarrenNode node) {
+        return start(node, 1).getFirst();
+    }
+
+    List<Running> start(WarrenNode node, int copies) {
         Machine machine = node.machine();
         machine.prependToPath(Path.of(Dist.launcher()).getParent().toString());
-        return machine.start(machine.file("/run/setup.log"), "sh", "-c", prepare(machine));
+        String script = prepare(machine);
+        return Stream.generate(
+                        () -> machine.start(machine.file("/run/setup.log"), "sh", "-c", script))
+                .limit(copies)
+                .toList();
     }
 
     static void awaitSuccess(Running script) {

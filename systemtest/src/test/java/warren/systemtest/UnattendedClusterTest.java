@@ -63,9 +63,27 @@ final class UnattendedClusterTest {
         for (int run = 0; run < 2; run++) {
             CloudInitFile.awaitSuccess(CloudInitFile.read("image.yaml").start(image));
         }
-        image.machine()
-                .sh(
-                        "cd /var/lib/warren; test ! -e identity; test ! -e secrets; test ! -e wireguard.key");
+        assertEquals("", image.machine().sh("find /var/lib/warren -type f"));
+    }
+
+    @Test
+    void aScriptThatRunsTwiceAtOnceSucceedsTwice() throws IOException {
+        List<WarrenNode> nodes = hosts(internet, 2);
+        WarrenNode first = nodes.getFirst();
+        WarrenNode second = nodes.getLast();
+        nodes.forEach(WarrenNode::startAgent);
+        String secret = first.warren("secret", "generate").orFail().out().strip();
+        CloudInitFile example = CloudInitFile.read("all-at-once.yaml").with("SECRET", secret);
+        CloudInitFile join = example.with("FIRST_HOST", "10.9.0.2");
+        CloudInitFile init = example.with("FIRST_HOST", "");
+
+        List<Running> scripts = new ArrayList<>(join.start(second, 2));
+        second.awaitProblem("is still retrying");
+        assertFails("passphrase", second.warrenReading("hunter2", "init", "--secret-file", "-"));
+        scripts.addAll(init.start(first, 2));
+
+        scripts.forEach(CloudInitFile::awaitSuccess);
+        first.awaitAlivePeers(1);
     }
 
     @Test

@@ -82,7 +82,7 @@ final class RefusedAttempts {
                         .because(reason.message())
                         .fix(
                                 "create a new invitation on this node, and put it in any template that holds the old one",
-                                "warren invite");
+                                "warren invite --uses N --ttl DURATION");
         return reason == Redemption.Denied.NOT_FOUND
                 ? problem
                 : problem.fix(

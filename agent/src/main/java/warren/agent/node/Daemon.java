@@ -50,6 +50,7 @@ import warren.control.api.RefusalDetail;
 import warren.control.api.Route;
 import warren.control.api.Routes;
 import warren.control.api.StatusDetail;
+import warren.control.api.WaitingJoins;
 
 /// The daemon behind the API. It is idle until told to init or join, and then runs the node, also
 /// after a restart. If the node on disk cannot run, it reports why and keeps trying. Methods may be
@@ -273,10 +274,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     Membership createNode(Creation creation) throws IOException {
-        if (!beginRequest()) {
-            throw new RefusedException(
-                    new Problem("another init or join is in progress", "wait for it", true));
-        }
+        requireTurn();
         lock.lock();
         try {
             JoinedNode present = joined;
@@ -357,11 +355,29 @@ public final class Daemon implements AgentApi, AutoCloseable {
                 .call(route, request);
     }
 
-    /// Null unless a node runs. Waits for a request in progress, which may be creating the node.
-    @Nullable JoinedNode node() throws InterruptedIOException {
-        if (joined == null && beginRequest()) {
+    /// Runs a request whose handling depends on whether a node exists, so that an equal request
+    /// cannot create the node meanwhile.
+    <T> T withoutRival(Loop.Work<T> request) throws IOException {
+        if (joined != null) {
+            return request.run();
+        }
+        requireTurn();
+        try {
+            return request.run();
+        } finally {
             requestLock.unlock();
         }
+    }
+
+    private void requireTurn() throws IOException {
+        if (!beginRequest()) {
+            throw new RefusedException(
+                    new Problem("another init or join is in progress", "wait for it", true));
+        }
+    }
+
+    /// Null unless a node runs.
+    @Nullable JoinedNode node() {
         return joined;
     }
 
@@ -442,11 +458,23 @@ public final class Daemon implements AgentApi, AutoCloseable {
         List<Diagnosis> problems =
                 Stream.of(
                                 stateProblem,
-                                running != null ? running : joinFailure,
+                                running != null ? running : lastJoin(),
                                 metricsListener.problem())
                         .flatMap(Stream::ofNullable)
                         .toList();
         return StatusDetail.of(Status.uninitialised(List.of()), withSettings(problems));
+    }
+
+    private @Nullable Diagnosis lastJoin() {
+        Diagnosis failure = joinFailure;
+        List<Long> waiting =
+                failure == null ? List.of() : new WaitingJoins(config.runDirectory()).processes();
+        return failure == null || waiting.isEmpty()
+                ? failure
+                : failure.because(
+                        "`warren join --wait` (PID "
+                                + waiting.getFirst()
+                                + ") is still retrying, unless you cancel it with `warren leave`");
     }
 
     private List<Diagnosis> withSettings(List<Diagnosis> problems) {

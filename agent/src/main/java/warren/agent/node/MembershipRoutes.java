@@ -25,8 +25,11 @@ import warren.control.api.SecretInitRequest;
 record MembershipRoutes(Daemon daemon) {
     void addTo(RouteTable routes) {
         routes.add(Routes.INIT, daemon::init);
-        routes.add(Routes.INIT_IF_NEEDED, this::initIfNeeded);
-        routes.add(Routes.INIT_WITH_SECRET, this::initWithSecret);
+        routes.add(
+                Routes.INIT_IF_NEEDED, request -> daemon.withoutRival(() -> initIfNeeded(request)));
+        routes.add(
+                Routes.INIT_WITH_SECRET,
+                request -> daemon.withoutRival(() -> initWithSecret(request)));
         routes.add(Routes.JOIN, request -> join(new JoinOptions(request, null), false));
         routes.add(
                 Routes.JOIN_EPHEMERAL,
@@ -63,17 +66,34 @@ record MembershipRoutes(Daemon daemon) {
     Outcome<Membership> join(JoinOptions options, boolean ifNeeded) throws IOException {
         JoinRequest request = options.join();
         Duration forgetAfter = timeout(options);
-        Outcome<Membership> repeated = repeat(it -> it.run(request, forgetAfter, ifNeeded));
-        return repeated != null
-                ? repeated
-                : create(request, Credential.of(request.token()), forgetAfter);
+        return repeatOrCreate(
+                it -> it.run(request, forgetAfter, ifNeeded),
+                request,
+                Credential.of(request.token()),
+                forgetAfter);
     }
 
     private Outcome<Membership> joinWithSecret(JoinOptions options) throws IOException {
         JoinRequest request = options.join();
         Duration forgetAfter = timeout(options);
-        Outcome<Membership> repeated = repeat(it -> it.runWithSecret(request, forgetAfter));
-        return repeated != null ? repeated : create(request, Credential.SECRET_FILE, forgetAfter);
+        return repeatOrCreate(
+                it -> it.runWithSecret(request, forgetAfter),
+                request,
+                Credential.SECRET_FILE,
+                forgetAfter);
+    }
+
+    private Outcome<Membership> repeatOrCreate(
+            Repetition repetition,
+            JoinRequest request,
+            Credential kind,
+            @Nullable Duration forgetAfter)
+            throws IOException {
+        return daemon.withoutRival(
+                () -> {
+                    Outcome<Membership> repeated = repeat(repetition);
+                    return repeated != null ? repeated : create(request, kind, forgetAfter);
+                });
     }
 
     private interface Repetition {
