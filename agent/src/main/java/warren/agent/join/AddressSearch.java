@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import warren.agent.host.Host;
 import warren.agent.join.JoinDialer.NotJoinedException;
 import warren.control.RefusedException;
@@ -18,6 +19,11 @@ public final class AddressSearch {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+
+    /// A burst of joins can overload a small member until its exchanges time out. A member that
+    /// stalls
+    /// this often, without ever signalling that it is busy, is probably frozen.
+    private static final int MAX_STALLS = 3;
 
     private AddressSearch() {}
 
@@ -54,23 +60,24 @@ public final class AddressSearch {
         }
     }
 
-    /// Like [#once], but returns to the addresses at which a member was busy. The pauses are
-    /// random, so that hosts that started together do not return together.
+    /// Like [#once], but returns to the addresses at which a member was busy or stalled. The pauses
+    /// are random, so that hosts that started together do not return together.
     public static <T> T patiently(Host host, List<JoinAddress> addresses, Exchange<T> exchange)
             throws IOException {
         long deadlineNanos = host.nanoTime() + BUSY_TIMEOUT.toNanos();
         long pauseNanos = FIRST_PAUSE.toNanos();
         List<JoinAddress> next = addresses;
-        while (true) {
+        boolean wasBusy = false;
+        for (int round = 1; ; round++) {
             try {
                 return once(next, exchange);
             } catch (NotJoinedException e) {
+                wasBusy |= !seedsWith(Set.of(FailedDial.Cause.BUSY), e).isEmpty();
                 next =
-                        e.dials().stream()
-                                .filter(it -> it.cause() == FailedDial.Cause.BUSY)
-                                .map(FailedDial::seed)
-                                .distinct()
-                                .toList();
+                        wasBusy || round < MAX_STALLS
+                                ? seedsWith(
+                                        Set.of(FailedDial.Cause.BUSY, FailedDial.Cause.STALLED), e)
+                                : List.of();
                 if (next.isEmpty() || host.nanoTime() - deadlineNanos >= 0) {
                     throw e;
                 }
@@ -78,5 +85,14 @@ public final class AddressSearch {
             host.sleep(host.random().nextLong(pauseNanos / 2, pauseNanos));
             pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE.toNanos());
         }
+    }
+
+    private static List<JoinAddress> seedsWith(
+            Set<FailedDial.Cause> causes, NotJoinedException failure) {
+        return failure.dials().stream()
+                .filter(it -> causes.contains(it.cause()))
+                .map(FailedDial::seed)
+                .distinct()
+                .toList();
     }
 }
