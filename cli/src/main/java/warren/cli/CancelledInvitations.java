@@ -12,6 +12,7 @@ import warren.control.api.CancellationReport;
 import warren.control.api.CancelledInvitation;
 import warren.control.api.Remedy;
 import warren.control.api.Routes;
+import warren.control.text.NameList;
 
 /// Names the invitations that `evict` or `leave` ends, because a launch template may hold one.
 /// Finding them never fails the command.
@@ -62,15 +63,9 @@ final class CancelledInvitations {
         List<String> evidence = describe(report);
         List<String> silent = report.issuersNotAsked();
         if (!silent.isEmpty()) {
-            String more =
-                    silent.size() > MAX_NAMED
-                            ? " and " + (silent.size() - MAX_NAMED) + " more"
-                            : "";
             evidence.add(
                     "any from these nodes, which are offline or too old to list theirs: "
-                            + String.join(
-                                    ", ", silent.subList(0, Math.min(MAX_NAMED, silent.size())))
-                            + more);
+                            + NameList.of(silent, MAX_NAMED));
         }
         warn("all earlier invitations have ended", evidence, console);
     }

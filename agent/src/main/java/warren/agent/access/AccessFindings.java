@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import warren.agent.container.Container;
 import warren.agent.map.NetworkMap;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.Problem;
 import warren.control.api.Diagnosis;
+import warren.control.text.NameList;
 import warren.control.text.ShellText;
 import warren.net.IpAddress;
 

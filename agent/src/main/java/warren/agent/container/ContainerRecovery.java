@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.RuntimeBackup;
@@ -24,6 +23,7 @@ import warren.agent.store.SavedNode;
 import warren.agent.store.StateDirectory;
 import warren.agent.store.StateProblems;
 import warren.cluster.address.AddressPlan;
+import warren.control.text.NameList;
 import warren.linux.route.Link;
 
 /// Rebuilds a missing or damaged `addresses`, `containers.json` or `rules.json` before [Containers]

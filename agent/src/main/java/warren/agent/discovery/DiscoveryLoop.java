@@ -19,7 +19,6 @@ import warren.agent.feature.NodeCore;
 import warren.agent.host.Loop;
 import warren.agent.map.NetworkMap;
 import warren.agent.member.MembersView;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.agent.share.DescriptionMessage;
 import warren.agent.share.EncodedDescription;
@@ -30,6 +29,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.control.api.Diagnosis;
+import warren.control.text.NameList;
 import warren.control.text.ShellText;
 
 /// Keeps the [Listing] current on a node that serves discovery. The private methods run on the

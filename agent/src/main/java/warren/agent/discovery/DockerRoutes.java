@@ -24,7 +24,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.api.JsonServer;
 import warren.agent.container.Share;
-import warren.agent.problem.NameList;
+import warren.control.text.NameList;
 
 /// The read-only part of Docker's API that reverse proxies and Prometheus use. Every response comes
 /// from memory. Thread-safe.

@@ -4,13 +4,13 @@ package warren.agent.docker;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.agent.share.Description;
 import warren.agent.share.EncodedDescription;
 import warren.agent.share.ShareLabel;
 import warren.control.api.Diagnosis;
 import warren.control.api.Placement;
+import warren.control.text.NameList;
 import warren.control.text.UserText;
 
 /// Reports the labels of a container that do not have the intended effect.

@@ -4,13 +4,13 @@ package warren.agent.join;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
 import warren.control.NodeRef;
 import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
+import warren.control.text.NameList;
 
 /// The text of the problems with membership and cluster secrets.
 final class MemberProblems {

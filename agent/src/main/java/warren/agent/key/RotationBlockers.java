@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.cluster.node.Capability;
@@ -19,6 +18,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordBudget;
 import warren.cluster.store.PendingPeer;
 import warren.control.api.Diagnosis;
+import warren.control.text.NameList;
 import warren.paths.Contact;
 
 /// The reasons for which a key rotation waits, as messages.

@@ -14,12 +14,12 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.map.LiveMap;
 import warren.agent.problem.CheckResult;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.control.Step;
 import warren.control.api.Diagnosis;
+import warren.control.text.NameList;
 import warren.net.IpAddress;
 
 /// Connects to another node's join port on request, and interprets other members' attempts to

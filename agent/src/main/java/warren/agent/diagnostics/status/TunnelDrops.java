@@ -3,9 +3,9 @@ package warren.agent.diagnostics.status;
 
 import java.util.List;
 import java.util.stream.Stream;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
+import warren.control.text.NameList;
 
 /// Interprets drops at the tunnel's port while peers answer. The counters do not tell whose packets
 /// were dropped, and a firewall may rightly drop packets from hosts outside the cluster.

@@ -14,7 +14,6 @@ import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.NameView;
 import warren.agent.names.Names;
-import warren.agent.problem.NameList;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
@@ -27,6 +26,7 @@ import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
+import warren.control.text.NameList;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
 

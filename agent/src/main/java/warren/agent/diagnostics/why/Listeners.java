@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
 import warren.agent.kernel.SocketTable;
-import warren.agent.problem.NameList;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
+import warren.control.text.NameList;
 import warren.control.text.ShellText;
 import warren.net.IpAddress;
 

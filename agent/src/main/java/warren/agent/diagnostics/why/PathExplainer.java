@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.names.Names;
-import warren.agent.problem.NameList;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.secret.Eviction;
@@ -14,6 +13,7 @@ import warren.control.Explanation;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
 import warren.control.api.WhyDetail;
+import warren.control.text.NameList;
 import warren.control.text.UserText;
 import warren.net.IpAddress;
 

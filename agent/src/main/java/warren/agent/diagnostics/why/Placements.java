@@ -11,7 +11,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.problem.NameList;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.control.MalformedJsonException;
@@ -21,6 +20,7 @@ import warren.control.RefusedException;
 import warren.control.api.Placement;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
+import warren.control.text.NameList;
 import warren.control.text.NameText;
 import warren.control.text.ShellText;
 

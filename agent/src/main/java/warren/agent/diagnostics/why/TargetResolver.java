@@ -19,7 +19,6 @@ import warren.agent.member.MembersView;
 import warren.agent.member.NodeLookup;
 import warren.agent.names.NameView;
 import warren.agent.names.Names;
-import warren.agent.problem.NameList;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
@@ -29,6 +28,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Eviction;
 import warren.control.RefusedException;
 import warren.control.api.RefusalDetail;
+import warren.control.text.NameList;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.FastPathMode;
 import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.PacketFilter;
-import warren.agent.problem.NameList;
+import warren.control.text.NameList;
 
 /// Finds out whether the host's packet filters need to see traffic between containers.
 final class FastPathVeto {

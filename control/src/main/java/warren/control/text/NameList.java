@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.problem;
+package warren.control.text;
 
 import java.util.Collection;
 import java.util.List;
