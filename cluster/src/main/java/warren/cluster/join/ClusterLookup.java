@@ -108,12 +108,8 @@ public final class ClusterLookup implements AutoCloseable {
     }
 
     private static List<JoinStep> refusal() {
-        return List.of(
-                new JoinStep.Send(
-                        JoinChannel.handshakeFrame(JoinLayout.FRAME_REFUSED, new byte[0])),
-                new JoinStep.Failed(
-                        JoinFailure.WRONG_SECRET,
-                        "a join with a wrong or outdated secret file was refused",
-                        0));
+        return JoinChannel.refusal(
+                JoinFailure.WRONG_SECRET,
+                "a join with a wrong or outdated secret file was refused");
     }
 }

@@ -4,6 +4,7 @@ package warren.cluster.join;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.WireWriter;
@@ -116,5 +117,12 @@ final class JoinChannel implements AutoCloseable {
         Arrays.fill(receiveKey, (byte) 0);
         buffer = EMPTY;
         broken = true;
+    }
+
+    /// Ends an exchange whose first message proved nothing. The peer does not learn the reason.
+    static List<JoinStep> refusal(JoinFailure failure, String message) {
+        return List.of(
+                new JoinStep.Send(handshakeFrame(JoinLayout.FRAME_REFUSED, new byte[0])),
+                new JoinStep.Failed(failure, message, 0));
     }
 }

@@ -3,6 +3,7 @@ package warren.cluster.join;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import warren.cluster.node.BoundedMap;
@@ -82,22 +83,25 @@ public final class JoinLimiter {
 
     /// Returns the token that a granted redemption has cost, once for each holder.
     public void redeemed(IpAddress address, NodeId holder) {
-        refund(address, new Refund(holder, true), false);
+        refund(new Refund(holder, true), List.of(new Source(source(address), false)));
     }
 
     /// Returns the tokens that an admission and a [ClusterLookup] before it have cost, once for
     /// each node. A lookup alone earns no refund, because a replay can complete it.
     public void admitted(IpAddress address, NodeId node) {
-        refund(address, new Refund(node, false), true, false);
+        IpPrefix prefix = source(address);
+        refund(
+                new Refund(node, false),
+                List.of(new Source(prefix, true), new Source(prefix, false)));
     }
 
-    private void refund(IpAddress address, Refund refund, boolean... buckets) {
+    private void refund(Refund refund, List<Source> charged) {
         synchronized (lock) {
             if (!refunds.add(refund)) {
                 return;
             }
-            for (boolean newest : buckets) {
-                TokenBucket bucket = sources.get(new Source(source(address), newest));
+            for (Source source : charged) {
+                TokenBucket bucket = sources.get(source);
                 if (bucket != null) {
                     bucket.giveBack();
                 }

@@ -93,10 +93,8 @@ final class RedemptionResponder {
     }
 
     private static List<JoinStep> refuse() {
-        byte[] frame = JoinChannel.handshakeFrame(JoinLayout.FRAME_REFUSED, new byte[0]);
-        return List.of(
-                new JoinStep.Send(frame),
-                failed("an invitation that this node did not issue was refused"));
+        return JoinChannel.refusal(
+                JoinFailure.BAD_PROOF, "an invitation that this node did not issue was refused");
     }
 
     private static JoinStep failed(String message) {
