@@ -9,8 +9,6 @@ import warren.control.Message;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.api.ForgetRequest;
-import warren.control.api.NodeList;
-import warren.control.api.Outcome;
 import warren.control.api.Routes;
 
 /// `warren forget`: removes dead nodes from the lists of all nodes.
@@ -56,17 +54,18 @@ final class ForgetCommand {
                                         .toSeconds()
                         : null;
         var request = new ForgetRequest(nodes, seconds);
-        Outcome<NodeList> outcome =
-                ifNeeded
-                        ? console.callFor(Option.IF_NEEDED, Routes.FORGET_IF_NEEDED, request)
-                        : null;
-        List<NodeRef> forgotten =
-                outcome != null
-                        ? outcome.get().nodes()
-                        : console.agent().call(Routes.FORGET_MANY, request);
+        List<NodeRef> forgotten;
+        String json;
+        if (ifNeeded) {
+            var outcome = console.callFor(Option.IF_NEEDED, Routes.FORGET_IF_NEEDED, request);
+            forgotten = outcome.get().nodes();
+            json = outcome.jsonText();
+        } else {
+            forgotten = console.agent().call(Routes.FORGET_MANY, request);
+            json = Message.jsonText(forgotten);
+        }
         if (arguments.has(Option.JSON)) {
-            console.out()
-                    .println(outcome != null ? outcome.jsonText() : Message.jsonText(forgotten));
+            console.out().println(json);
         } else if (forgotten.isEmpty() && seconds == null) {
             console.out().println("No such node is listed, so there is nothing to forget.");
         } else if (forgotten.isEmpty()) {

@@ -4,13 +4,12 @@ package warren.cli;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import warren.control.InvitationStatus;
 import warren.control.InviteRequest;
 import warren.control.Message;
 import warren.control.NewInvitation;
-import warren.control.RefusedException;
 import warren.control.RevokeRequest;
-import warren.control.api.AgentClient;
 import warren.control.api.DialRequest;
 import warren.control.api.DialStatus;
 import warren.control.api.InvitationDetail;
@@ -107,20 +106,10 @@ final class InviteCommand {
                     each.expires());
         }
         table.print(console.out());
-        for (DialStatus dial : dials(console)) {
+        List<DialStatus> dials = StatusExtras.ask(console, Routes.INVITATION_DIALS);
+        for (DialStatus dial : Objects.requireNonNullElse(dials, List.<DialStatus>of())) {
             String error = dial.error() == null ? "" : ": " + dial.error();
             console.out().println(dial.id() + " is dialing " + dial.dial() + error);
-        }
-    }
-
-    private static List<DialStatus> dials(Console console) throws IOException {
-        try {
-            return console.agent().call(Routes.INVITATION_DIALS);
-        } catch (RefusedException e) {
-            if (AgentClient.isUnknownRoute(e)) {
-                return List.of();
-            }
-            throw e;
         }
     }
 

@@ -41,10 +41,10 @@ final class JoinRetry {
             Attempt attempt, long deadlineNanos, WaitingJoins waiting, Console console)
             throws IOException {
         String reported = "";
+        if (deadlineNanos - System.nanoTime() > 0) {
+            renew(waiting);
+        }
         while (true) {
-            if (deadlineNanos - System.nanoTime() > 0 && !waiting.renew()) {
-                throw cancelled();
-            }
             try {
                 return attempt.run();
             } catch (IOException e) {
@@ -71,9 +71,7 @@ final class JoinRetry {
             throws IOException {
         do {
             sleep(Math.min(deadlineNanos - System.nanoTime(), PAUSE.toNanos()));
-            if (!waiting.renew()) {
-                throw cancelled();
-            }
+            renew(waiting);
         } while (deadlineNanos - System.nanoTime() > 0 && isAgentJoining(console));
     }
 
@@ -83,8 +81,10 @@ final class JoinRetry {
                 && status.diagnoses().stream().anyMatch(it -> it.code().equals("join-running"));
     }
 
-    private static IOException cancelled() {
-        return new IOException("cannot join: `warren leave` has cancelled this join");
+    private static void renew(WaitingJoins waiting) throws IOException {
+        if (!waiting.renew()) {
+            throw new IOException("cannot join: `warren leave` has cancelled this join");
+        }
     }
 
     /// The connection to the agent ends early if the agent restarts.

@@ -11,6 +11,8 @@ import warren.control.DeviceStatus;
 import warren.control.InvitationStatus;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
+import warren.control.RefusedException;
+import warren.control.api.AgentClient;
 import warren.control.api.CancellationReport;
 import warren.control.api.Outcome;
 import warren.control.api.Remedy;
@@ -34,6 +36,7 @@ final class LeaveCommand {
     private LeaveCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
+        // Cancel first, even if the agent then refuses: a later attempt would undo the leave.
         boolean endedJoin = WaitingJoins.nextTo(console.socket()).cancelAll();
         if (endedJoin) {
             console.errors()
@@ -50,14 +53,15 @@ final class LeaveCommand {
         EntryPointWarnings.warnOfRemoval(null, console);
         List<InvitationStatus> open = CancelledInvitations.open(console);
         var request = new LeaveRequest(force);
-        Outcome<Membership> outcome =
-                arguments.has(Option.IF_NEEDED) || endedJoin
-                        ? console.callFor(Option.IF_NEEDED, Routes.LEAVE_IF_NEEDED, request)
-                        : console.agent().call(Routes.LEAVE, request);
-        Membership left = outcome.get();
+        Outcome<Membership> outcome;
         if (endedJoin) {
-            outcome = Outcome.changed(left);
+            outcome = Outcome.changed(leaveAfterCancelledJoin(request, console));
+        } else if (arguments.has(Option.IF_NEEDED)) {
+            outcome = console.callFor(Option.IF_NEEDED, Routes.LEAVE_IF_NEEDED, request);
+        } else {
+            outcome = console.agent().call(Routes.LEAVE, request);
         }
+        Membership left = outcome.get();
         CancellationReport cancelled = CancelledInvitations.byLeave(left, open);
         if (arguments.has(Option.JSON)) {
             console.out().println(new Removal(outcome, cancelled).jsonText());
@@ -80,6 +84,21 @@ final class LeaveCommand {
                             "warren forget " + left.id()));
         }
         return Exit.DONE;
+    }
+
+    /// Succeeds also if the join had not yet made this machine a node.
+    private static Membership leaveAfterCancelledJoin(LeaveRequest request, Console console)
+            throws IOException {
+        try {
+            return console.agent().call(Routes.LEAVE_IF_NEEDED, request).get();
+        } catch (RefusedException e) {
+            if (!AgentClient.isUnknownRoute(e)) {
+                throw e;
+            }
+            return console.client().status().node() == null
+                    ? new Membership("", "", "", "", "")
+                    : console.agent().call(Routes.LEAVE, request).get();
+        }
     }
 
     private static String deviceNames(Console console) {

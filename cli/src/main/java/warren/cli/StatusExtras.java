@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.control.FastPathStatus;
-import warren.control.Message;
 import warren.control.Status;
 import warren.control.WebSocketStatus;
 import warren.control.api.BuildInfo;
@@ -33,7 +32,7 @@ record StatusExtras(
     }
 
     /// Null if the agent does not answer, or does not have the route.
-    static <R extends Message> @Nullable R ask(Console console, Route<Route.Empty, R> route) {
+    static <R> @Nullable R ask(Console console, Route<Route.Empty, R> route) {
         try {
             return console.agent().call(route);
         } catch (IOException _) {

@@ -5,16 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +17,7 @@ import warren.control.DeviceStatus;
 import warren.control.NewDevice;
 import warren.control.api.Outcome;
 
-final class DeviceCommandTest {
+final class DeviceCommandTest extends FakeAgentFixture {
     private static final DeviceStatus DEVICE =
             new DeviceStatus(
                     "laptop",
@@ -35,17 +29,6 @@ final class DeviceCommandTest {
                     2048,
                     1,
                     "2030-01-02T03:04:05Z");
-
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    @AutoClose private FakeAgent agent;
-    private Path socket;
-
-    @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
-        socket = directory.resolve("agent.sock");
-        agent = new FakeAgent(socket);
-    }
 
     @Test
     void addPrintsOnlyTheFileOnStandardOutput() throws Exception {
@@ -132,12 +115,5 @@ final class DeviceCommandTest {
     void rejects(String line) {
         run(Exit.USAGE, line);
         assertEquals(List.of(), agent.requests());
-    }
-
-    private String run(int exit, String line) {
-        out.reset();
-        Console console = FakeAgent.console(socket, out, err);
-        assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
-        return out.toString(UTF_8);
     }
 }

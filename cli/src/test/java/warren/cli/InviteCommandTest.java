@@ -5,19 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.Finding;
@@ -27,24 +19,14 @@ import warren.control.Message;
 import warren.control.NewInvitation;
 import warren.control.NodeRef;
 import warren.control.Problem;
+import warren.control.Status;
 import warren.control.api.CancelledInvitation;
 import warren.control.api.InvitationDetail;
 import warren.control.api.Outcome;
 import warren.control.api.WaitingJoins;
 
-final class InviteCommandTest {
+final class InviteCommandTest extends FakeAgentFixture {
     private static final String EXPIRES = "2030-01-02T03:04:05Z";
-
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    @AutoClose private FakeAgent agent;
-    private Path socket;
-
-    @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
-        socket = directory.resolve("agent.sock");
-        agent = new FakeAgent(socket);
-    }
 
     @Test
     void printsOnlyTheInvitationOnStandardOutput() throws Exception {
@@ -145,12 +127,17 @@ final class InviteCommandTest {
         assertEquals(2, agent.requests().size());
     }
 
-    @Test
-    void onlyLeaveEndsAWaitingJoin() throws Exception {
-        agent.answer(
-                "/v1/leave/if-needed",
-                200,
-                Outcome.unchanged(new Membership("", "", "", "", "")).jsonText());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyLeaveEndsAWaitingJoin(boolean olderAgent) throws Exception {
+        if (olderAgent) {
+            agent.answer("/v1/status", 200, Status.uninitialised(List.of()).jsonText());
+        } else {
+            agent.answer(
+                    "/v1/leave/if-needed",
+                    200,
+                    Outcome.unchanged(new Membership("", "", "", "", "")).jsonText());
+        }
         agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             Future<String> waiting = thread.submit(() -> run(Exit.FAILED, "join - --wait 30s"));
@@ -171,17 +158,5 @@ final class InviteCommandTest {
         agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
         run(Exit.FAILED, "join - --wait 1s");
         assertTrue(err.toString(UTF_8).endsWith("warren: no answer\n"));
-    }
-
-    private String run(int exit, String line) {
-        out.reset();
-        Console console =
-                new Console(
-                        new ByteArrayInputStream("warren2.x".getBytes(UTF_8)),
-                        new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8),
-                        socket);
-        assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
-        return out.toString(UTF_8);
     }
 }

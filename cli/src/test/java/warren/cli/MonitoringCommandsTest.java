@@ -5,34 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
 import warren.control.Message;
 import warren.control.Status;
 
-final class MonitoringCommandsTest {
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    @AutoClose private FakeAgent agent;
-    private Path socket;
-
-    @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
-        socket = directory.resolve("agent.sock");
-        agent = new FakeAgent(socket);
-    }
+final class MonitoringCommandsTest extends FakeAgentFixture {
 
     @Test
     void onlyCheckTurnsAProblemIntoAnExitCode() throws Exception {
@@ -91,17 +74,5 @@ final class MonitoringCommandsTest {
                 Duration.ZERO);
         assertEquals("1\n3\n", out.toString(UTF_8));
         assertEquals("warren: the agent is not running\n", err.toString(UTF_8));
-    }
-
-    private String run(int exit, String line) {
-        out.reset();
-        Console console =
-                new Console(
-                        new ByteArrayInputStream(new byte[0]),
-                        new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8),
-                        socket);
-        assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
-        return out.toString(UTF_8);
     }
 }

@@ -6,17 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,17 +17,7 @@ import warren.control.Membership;
 import warren.control.api.Outcome;
 
 /// Options that older agents lack, and the JSON field `changed`.
-final class NewOptionsTest {
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    @AutoClose private FakeAgent agent;
-    private Path socket;
-
-    @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
-        socket = directory.resolve("agent.sock");
-        agent = new FakeAgent(socket);
-    }
+final class NewOptionsTest extends FakeAgentFixture {
 
     @ParameterizedTest
     @CsvSource({
@@ -96,17 +78,5 @@ final class NewOptionsTest {
         assertEquals(32, Base64.getDecoder().decode(secret.strip()).length);
         assertNotEquals(secret, run(Exit.DONE, "secret generate"));
         assertEquals(List.of(), agent.requests());
-    }
-
-    private String run(int exit, String line) {
-        out.reset();
-        Console console =
-                new Console(
-                        new ByteArrayInputStream("some input".getBytes(UTF_8)),
-                        new PrintStream(out, true, UTF_8),
-                        new PrintStream(err, true, UTF_8),
-                        socket);
-        assertEquals(exit, Commands.run(console, line.split(" ", -1)), () -> err.toString(UTF_8));
-        return out.toString(UTF_8);
     }
 }

@@ -39,7 +39,9 @@ public record Outcome<R extends Message>(@Inline @Nullable R result, @Nullable B
     static <R extends Message> Outcome<R> read(Class<R> type, byte[] json)
             throws MalformedJsonException {
         Boolean changed = Message.read(Flag.class, json).changed();
-        boolean empty = changed != null && JsonMapper.shared().readTree(json).size() == 1;
+        // Only an unchanged outcome can lack its result.
+        boolean empty =
+                Objects.equals(changed, false) && JsonMapper.shared().readTree(json).size() == 1;
         return new Outcome<>(empty ? null : Message.read(type, json), changed);
     }
 }
