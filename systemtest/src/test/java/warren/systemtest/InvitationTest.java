@@ -101,18 +101,7 @@ final class InvitationTest {
 
     @Test
     void aCorrectedJoinReplacesOneThatWaitsForAMistypedDial() {
-        Machine machine = first.machine();
-        machine.write(
-                "/run/mistyped", issuer.warren("invite", "--dial", "10.9.0.99").orFail().out());
-        Running waiting =
-                machine.start(
-                        machine.file("/run/join.log"),
-                        Dist.launcher(),
-                        "join",
-                        "/run/mistyped",
-                        "--wait",
-                        "30m");
-        first.awaitProblem("still trying to join");
+        Running waiting = joinWithMistypedDial();
         Await.until(
                 "the issuer lists the error",
                 () ->
@@ -128,6 +117,18 @@ final class InvitationTest {
 
     @Test
     void aJoinWaitsForItsIssuerAcrossARestartUntilLeaveEndsIt() {
+        Running waiting = joinWithMistypedDial();
+
+        assertFalse(first.warren("doctor").out().contains("join-port-in-use"));
+        first.stopAgent("KILL");
+        first.startAgent();
+        first.awaitProblem("still trying to join");
+
+        first.warren("leave").orFail();
+        Await.until("the join exits", () -> !waiting.isAlive());
+    }
+
+    private Running joinWithMistypedDial() {
         Machine machine = first.machine();
         machine.write(
                 "/run/mistyped", issuer.warren("invite", "--dial", "10.9.0.99").orFail().out());
@@ -140,14 +141,7 @@ final class InvitationTest {
                         "--wait",
                         "30m");
         first.awaitProblem("still trying to join");
-
-        assertFalse(first.warren("doctor").out().contains("join-port-in-use"));
-        first.stopAgent("KILL");
-        first.startAgent();
-        first.awaitProblem("still trying to join");
-
-        first.warren("leave").orFail();
-        Await.until("the join exits", () -> !waiting.isAlive());
+        return waiting;
     }
 
     private Command.Result join(WarrenNode node) {

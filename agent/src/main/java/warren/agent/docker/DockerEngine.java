@@ -19,7 +19,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.JsonServer;
 import warren.agent.attach.Attachments;
@@ -271,18 +270,22 @@ public final class DockerEngine implements AutoCloseable, Feature {
                         }
                     }
                 });
-        return new Outcome<>(description(), !installed().equals(before));
+        return new Outcome<>(description(), hasChanged(before));
     }
 
     /// What enabling and disabling can change.
     private record Installed(boolean enabled, Set<String> networkIds) {}
 
     private Installed installed() throws IOException {
-        return new Installed(
-                files.isDockerEnabled(),
-                docker.networks(NAME).stream()
-                        .map(network -> network.path("Id").stringValue(""))
-                        .collect(Collectors.toSet()));
+        return new Installed(files.isDockerEnabled(), networks.ids());
+    }
+
+    private boolean hasChanged(Installed before) {
+        try {
+            return !installed().equals(before);
+        } catch (IOException _) { // Docker has stopped since, but the request has succeeded
+            return true;
+        }
     }
 
     /// Call before the node leaves its cluster.

@@ -3,9 +3,12 @@ package warren.agent.docker;
 
 import java.io.IOException;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import warren.agent.member.NetworkReplica;
 import warren.agent.problem.Refusal;
@@ -88,10 +91,7 @@ final class DockerNetworks {
 
     /// Removes all of Warren's networks. Removes nothing if any of them is in use.
     void removeAll() throws IOException {
-        List<String> ours =
-                docker.networks(NAME).stream()
-                        .map(network -> network.path("Id").stringValue(""))
-                        .toList();
+        Set<String> ours = ids();
         for (String network : ours) {
             requireUnused(network);
         }
@@ -99,6 +99,13 @@ final class DockerNetworks {
             remove(network);
         }
         replica.reserve(0);
+    }
+
+    /// The IDs of Warren's networks in Docker.
+    Set<String> ids() throws IOException {
+        return docker.networks(NAME).stream()
+                .map(network -> network.path("Id").stringValue(""))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /// Inspects the default network. The status is 404 if it does not exist.

@@ -21,8 +21,7 @@ public final class AddressSearch {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
     /// A burst of joins can overload a small member until its exchanges time out. A member that
-    /// stalls
-    /// this often, without ever signalling that it is busy, is probably frozen.
+    /// stalls this often, without ever signalling that it is busy, is probably frozen.
     private static final int MAX_STALLS = 3;
 
     private AddressSearch() {}

@@ -2,13 +2,11 @@
 package warren.agent.node;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +36,11 @@ import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.api.BuildInfo;
 import warren.control.api.Diagnosis;
 import warren.control.api.DoctorDetail;
-import warren.control.api.JoinOptions;
 import warren.control.api.Outcome;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Route;
@@ -61,9 +57,6 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// How often the `state` loop checks the state directory, and retries a node that cannot run.
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(3);
 
-    /// How long a request waits for an earlier one, such as the last attempt of a `join --wait`.
-    private static final Duration GIVE_WAY = Duration.ofSeconds(10);
-
     /// The response to `leave` if there was no node, or its state could not be read.
     private static final Membership NO_MEMBERSHIP = new Membership("", "", "", "", "");
 
@@ -77,9 +70,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
     private final CniPlugin cni = new CniPlugin(() -> running().components().cni.network());
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// Held during init, join and leave, and taken before `lock`. A second request is refused,
-    /// whereas a request that coincides with the periodic state check waits for it.
-    private final ReentrantLock requestLock = new ReentrantLock();
+    /// A request takes its turn before it takes `lock`, which the periodic state check holds too.
+    private final MembershipRequests requests;
 
     /// Guarded by `lock`.
     private NodeMaker.@Nullable Attempt unanswered;
@@ -94,12 +86,6 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// What is wrong with the state directory, or missing from it.
     private volatile @Nullable Diagnosis stateProblem;
 
-    /// Why the last join failed; null after a successful init, join or leave. Written under `lock`.
-    private volatile @Nullable Diagnosis joinFailure;
-
-    /// What a running join is waiting for; null if there is none. Written under `lock`.
-    private volatile @Nullable Diagnosis joining;
-
     /// The routes that work whether or not this host belongs to a cluster.
     private final RouteTable routes = new RouteTable();
 
@@ -113,6 +99,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         this.config = config;
         this.settings = new RunningSettings(config, configFile, host.tunnel().kind());
         this.files = files;
+        this.requests = new MembershipRequests(new WaitingJoins(config.runDirectory()));
         this.tunnel = host.tunnel();
         this.resources = new HostResources(host, config, files);
         this.metricsListener = new MetricsListener(config.services().metrics(), this::metrics);
@@ -247,26 +234,11 @@ public final class Daemon implements AgentApi, AutoCloseable {
         return createNode(maker -> maker.first(request, null));
     }
 
-    Membership join(JoinRequest request) throws IOException {
-        return new MembershipRoutes(this).join(new JoinOptions(request, null), false).get();
-    }
-
-    /// Like [#createNode], but `status` reports a failure.
-    Membership joinWith(JoinRequest request, Creation join) throws IOException {
-        return createNode(
-                maker -> {
-                    joining =
-                            JoinCause.running(
-                                    Redeemer.isDialed(request.token()), config.joinPort());
-                    try {
-                        return join.make(maker);
-                    } catch (IOException e) {
-                        joinFailure = JoinCause.lastJoin(Refusal.detail(e));
-                        throw e;
-                    } finally {
-                        joining = null;
-                    }
-                });
+    /// Like [#createNode], but `status` reports the progress and a failure.
+    Membership join(JoinRequest request, Creation join) throws IOException {
+        Diagnosis progress =
+                JoinCause.running(Redeemer.isDialed(request.token()), config.joinPort());
+        return createNode(maker -> requests.reportJoin(progress, () -> join.make(maker)));
     }
 
     interface Creation {
@@ -274,35 +246,33 @@ public final class Daemon implements AgentApi, AutoCloseable {
     }
 
     Membership createNode(Creation creation) throws IOException {
-        requireTurn();
-        lock.lock();
-        try {
-            JoinedNode present = joined;
-            if (present != null) {
-                String cluster = present.membership().cluster();
-                throw Refusal.of(
-                        "this machine is a node of cluster " + cluster + " already",
-                        "to create or join another cluster, run `warren leave` first");
-            }
-            Diagnosis reason = startProblem;
-            if (reason != null) {
-                throw Refusal.of(reason);
-            }
-            return make(creation);
-        } finally {
-            lock.unlock();
-            requestLock.unlock();
-        }
+        return exclusively(
+                () -> {
+                    JoinedNode present = joined;
+                    if (present != null) {
+                        String cluster = present.membership().cluster();
+                        throw Refusal.of(
+                                "this machine is a node of cluster " + cluster + " already",
+                                "to create or join another cluster, run `warren leave` first");
+                    }
+                    Diagnosis reason = startProblem;
+                    if (reason != null) {
+                        throw Refusal.of(reason);
+                    }
+                    return make(creation);
+                });
     }
 
-    /// A join that only waits for its issuer notices the queued thread, and gives way.
-    private boolean beginRequest() throws InterruptedIOException {
-        try {
-            return requestLock.tryLock(GIVE_WAY.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the agent is stopping");
-        }
+    private <T> T exclusively(Loop.Work<T> request) throws IOException {
+        return requests.inTurn(
+                () -> {
+                    lock.lock();
+                    try {
+                        return request.run();
+                    } finally {
+                        lock.unlock();
+                    }
+                });
     }
 
     private Membership make(Creation creation) throws IOException {
@@ -313,8 +283,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             tunnel.use(TunnelName.choose(config.interfaceName(), files, snapshot));
             resources.requireFree(snapshot);
             NodeMaker maker =
-                    new NodeMaker(
-                            host, config, kernel, files, unanswered, requestLock::hasQueuedThreads);
+                    new NodeMaker(host, config, kernel, files, unanswered, requests::isSuperseded);
             try {
                 resources.reservePorts();
                 created = creation.make(maker);
@@ -330,7 +299,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             }
         }
         unanswered = null;
-        joinFailure = null;
+        requests.forgetFailedJoin();
         stateProblem = null;
         adopt(node);
         if (created.welcome() == null) {
@@ -358,22 +327,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
     /// Runs a request whose handling depends on whether a node exists, so that an equal request
     /// cannot create the node meanwhile.
     <T> T withoutRival(Loop.Work<T> request) throws IOException {
-        if (joined != null) {
-            return request.run();
-        }
-        requireTurn();
-        try {
-            return request.run();
-        } finally {
-            requestLock.unlock();
-        }
-    }
-
-    private void requireTurn() throws IOException {
-        if (!beginRequest()) {
-            throw new RefusedException(
-                    new Problem("another init or join is in progress", "wait for it", true));
-        }
+        return joined != null ? request.run() : requests.inTurn(request);
     }
 
     /// Null unless a node runs.
@@ -404,45 +358,40 @@ public final class Daemon implements AgentApi, AutoCloseable {
         return cni.answer(request);
     }
 
-    Membership leave(LeaveRequest request) throws IOException {
-        return leave(request, false).get();
+    Outcome<Membership> leave(LeaveRequest request, boolean ifNeeded) throws IOException {
+        boolean endsJoin = requests.isJoining();
+        return exclusively(
+                () -> {
+                    boolean hasNode =
+                            joined != null || startProblem != null || stateProblem != null;
+                    boolean hasNothingToRemove =
+                            !hasNode && (ifNeeded || endsJoin) && !request.force();
+                    Membership ended =
+                            hasNothingToRemove ? NO_MEMBERSHIP : removeNode(request.force());
+                    requests.forgetFailedJoin();
+                    return new Outcome<>(ended, hasNode || endsJoin);
+                });
     }
 
     /// Deletes the membership on disk before it cleans up the kernel. If the agent stops in
     /// between, it starts without a node, and what is left in the kernel disappears with the
     /// tunnel.
-    Outcome<Membership> leave(LeaveRequest request, boolean ifNeeded) throws IOException {
-        boolean endsJoin = joining != null;
-        if (!beginRequest()) {
-            throw Refusal.of("an init, join or leave is in progress", "wait for it");
-        }
-        lock.lock();
-        try {
-            boolean hasNode = joined != null || startProblem != null || stateProblem != null;
-            if (!hasNode && (ifNeeded || endsJoin) && !request.force()) {
-                joinFailure = null;
-                return new Outcome<>(NO_MEMBERSHIP, endsJoin);
+    private Membership removeNode(boolean force) throws IOException {
+        Membership ended = NO_MEMBERSHIP;
+        if (joined != null || !force) {
+            JoinedNode node = running();
+            ended = node.membership();
+            if (!node.leave(force)) {
+                ended = ended.withPeersUnreached();
             }
-            Membership ended = NO_MEMBERSHIP;
-            if (joined != null || !request.force()) {
-                JoinedNode node = running();
-                ended = node.membership();
-                if (!node.leave(request.force())) {
-                    ended = ended.withPeersUnreached();
-                }
-                node.close();
-                joined = null;
-            }
-            resources.clear();
-            joinFailure = null;
-            startProblem = null;
-            stateProblem = null;
-            LOG.log(Level.INFO, "left the cluster");
-            return new Outcome<>(ended, hasNode || endsJoin);
-        } finally {
-            lock.unlock();
-            requestLock.unlock();
+            node.close();
+            joined = null;
         }
+        resources.clear();
+        startProblem = null;
+        stateProblem = null;
+        LOG.log(Level.INFO, "left the cluster");
+        return ended;
     }
 
     StatusDetail status() {
@@ -454,27 +403,12 @@ public final class Daemon implements AgentApi, AutoCloseable {
         if (reason != null) {
             return StatusDetail.of(Status.failed(reason.line()), withSettings(List.of(reason)));
         }
-        Diagnosis running = joining;
+
         List<Diagnosis> problems =
-                Stream.of(
-                                stateProblem,
-                                running != null ? running : lastJoin(),
-                                metricsListener.problem())
+                Stream.of(stateProblem, requests.joinProblem(), metricsListener.problem())
                         .flatMap(Stream::ofNullable)
                         .toList();
         return StatusDetail.of(Status.uninitialised(List.of()), withSettings(problems));
-    }
-
-    private @Nullable Diagnosis lastJoin() {
-        Diagnosis failure = joinFailure;
-        List<Long> waiting =
-                failure == null ? List.of() : new WaitingJoins(config.runDirectory()).processes();
-        return failure == null || waiting.isEmpty()
-                ? failure
-                : failure.because(
-                        "`warren join --wait` (PID "
-                                + waiting.getFirst()
-                                + ") is still retrying, unless you cancel it with `warren leave`");
     }
 
     private List<Diagnosis> withSettings(List<Diagnosis> problems) {

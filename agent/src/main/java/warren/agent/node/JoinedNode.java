@@ -170,11 +170,12 @@ final class JoinedNode implements AutoCloseable {
     void welcome(JoinDialer.Welcome welcome) throws IOException {
         components.welcome(welcome);
         try {
+            components.reconciler.passNow(); // on an overloaded host, the pass may finish later
             NodeRecord responder = welcome.joined().responder();
             components.gossip.connect(responder.id());
             components.reconciler.awaitTunnel(responder);
         } catch (IOException e) { // the join has succeeded anyway
-            LOG.log(Level.WARNING, "cannot monitor the tunnel reason={0}", e.getMessage());
+            LOG.log(Level.WARNING, "cannot wait for the tunnel reason={0}", e.getMessage());
         }
     }
 

@@ -36,7 +36,7 @@ record MembershipRoutes(Daemon daemon) {
                 request ->
                         join(new JoinOptions(request.join(), request.forgetAfterSeconds()), false));
         routes.add(Routes.JOIN_IF_NEEDED, request -> join(request, true));
-        routes.add(Routes.JOIN_WITH_SECRET, this::joinWithSecret);
+        routes.add(Routes.JOIN_WITH_SECRET, request -> join(request, Credential.SECRET_FILE, true));
         routes.add(Routes.LEAVE, request -> daemon.leave(request, false));
         routes.add(Routes.LEAVE_IF_NEEDED, request -> daemon.leave(request, true));
     }
@@ -63,64 +63,30 @@ record MembershipRoutes(Daemon daemon) {
         return Outcome.unchanged(node.membership().withAlreadyMember());
     }
 
-    Outcome<Membership> join(JoinOptions options, boolean ifNeeded) throws IOException {
-        JoinRequest request = options.join();
-        Duration forgetAfter = timeout(options);
-        return repeatOrCreate(
-                it -> it.run(request, forgetAfter, ifNeeded),
-                request,
-                Credential.of(request.token()),
-                forgetAfter);
+    private Outcome<Membership> join(JoinOptions options, boolean ifNeeded) throws IOException {
+        return join(options, Credential.of(options.join().token()), ifNeeded);
     }
 
-    private Outcome<Membership> joinWithSecret(JoinOptions options) throws IOException {
-        JoinRequest request = options.join();
-        Duration forgetAfter = timeout(options);
-        return repeatOrCreate(
-                it -> it.runWithSecret(request, forgetAfter),
-                request,
-                Credential.SECRET_FILE,
-                forgetAfter);
-    }
-
-    private Outcome<Membership> repeatOrCreate(
-            Repetition repetition,
-            JoinRequest request,
-            Credential kind,
-            @Nullable Duration forgetAfter)
+    private Outcome<Membership> join(JoinOptions options, Credential kind, boolean ifNeeded)
             throws IOException {
+        JoinRequest request = options.join();
+        Duration forgetAfter = timeout(options);
         return daemon.withoutRival(
                 () -> {
-                    Outcome<Membership> repeated = repeat(repetition);
-                    return repeated != null ? repeated : create(request, kind, forgetAfter);
+                    JoinedNode node = daemon.node();
+                    if (node != null) {
+                        RepeatedJoin member = node.components().repeatedJoin;
+                        Set<NodeId> before = member.alivePeers();
+                        if (member.run(request, kind, forgetAfter, ifNeeded)) {
+                            boolean reconnected = !before.containsAll(member.alivePeers());
+                            return new Outcome<>(
+                                    node.membership().withAlreadyMember(), reconnected);
+                        }
+                    }
+                    return Outcome.changed(
+                            daemon.join(
+                                    request, maker -> maker.joining(request, kind, forgetAfter)));
                 });
-    }
-
-    private interface Repetition {
-        /// Returns false if the request is no repetition.
-        boolean run(RepeatedJoin member) throws IOException;
-    }
-
-    /// Null unless the request repeats a join. Reconnecting to a peer counts as a change.
-    private @Nullable Outcome<Membership> repeat(Repetition repetition) throws IOException {
-        JoinedNode node = daemon.node();
-        if (node == null) {
-            return null;
-        }
-        RepeatedJoin member = node.components().repeatedJoin;
-        Set<NodeId> before = member.alivePeers();
-        return repetition.run(member)
-                ? new Outcome<>(
-                        node.membership().withAlreadyMember(),
-                        !before.containsAll(member.alivePeers()))
-                : null;
-    }
-
-    private Outcome<Membership> create(
-            JoinRequest request, Credential kind, @Nullable Duration forgetAfter)
-            throws IOException {
-        return Outcome.changed(
-                daemon.joinWith(request, maker -> maker.joining(request, kind, forgetAfter)));
     }
 
     /// Null for a permanent node.

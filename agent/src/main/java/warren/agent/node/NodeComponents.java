@@ -172,7 +172,6 @@ final class NodeComponents {
             dataPlane.paths.joinedAt(member.id(), address);
         }
         gossip.welcomed(welcome.joined());
-        reconciler.passNow();
     }
 
     private final class Listener implements MemberListener {

@@ -37,8 +37,8 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
             PortTest tunnel = () -> resources.refuseTakenTunnelPort(snapshot);
             port(report, ProblemCode.TUNNEL_PORT_IN_USE, "UDP " + config.tunnelPort(), tunnel);
             PortTest join = () -> host.refuseTakenJoinPort(config.joinPort());
-            if (!ProblemCode.JOIN_RUNNING.isIn(
-                    known)) { // that join has tested the port, and may listen on it
+            // A running join has tested the port, and may listen on it.
+            if (!ProblemCode.JOIN_RUNNING.isIn(known)) {
                 port(report, ProblemCode.JOIN_PORT_IN_USE, "TCP " + config.joinPort(), join);
             }
             report.add(endpoint(new HostNetwork(snapshot).ownAddresses()));

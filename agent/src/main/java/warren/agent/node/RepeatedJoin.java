@@ -40,10 +40,9 @@ import warren.net.WebSocketUrl;
 record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings) {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// @param issuer null for a token
+    /// @param issuer null for a token or a secret file
     /// @param dialed whether the issuer connects to this node
     private record Target(
-            ClusterId cluster,
             List<HostPort> seeds,
             @Nullable WebSocketUrl entryPoint,
             @Nullable NodeId issuer,
@@ -53,41 +52,43 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
     /// token that leads to no missing peer.
     ///
     /// @param forgetAfter null without `--ephemeral`
-    boolean run(JoinRequest request, @Nullable Duration forgetAfter, boolean ifNeeded)
+    boolean run(
+            JoinRequest request, Credential kind, @Nullable Duration forgetAfter, boolean ifNeeded)
             throws IOException {
-        Target target = target(request.token());
-        if (!target.cluster().equals(core.cluster().id())) {
+        Target target = target(request.token(), kind);
+        if (target == null) {
             return false;
         }
         settings.requireTimeout(forgetAfter);
-        var proxies = EntryDialing.proxies(core.config());
-        JoinSeeds seeds =
-                JoinSeeds.of(request.via(), target.seeds(), target.entryPoint(), proxies)
-                        .without(Rejoiner.addresses(core.gossip().view().own()));
+        JoinSeeds seeds = seeds(request, kind, target);
         NodeId issuer = target.issuer();
-        if (issuer != null && target.dialed() && ifNeeded) {
-            confirm(request, new JoinSeeds(List.of()));
-        } else if (issuer != null && target.dialed()) {
-            awaitIssuer(request, issuer);
-        } else if (issuer != null) {
-            withInvitation(request, seeds, issuer);
-        } else if (ifNeeded) {
+        if (ifNeeded && (issuer == null || target.dialed())) {
             confirm(request, seeds);
-        } else {
+        } else if (issuer == null) {
             return withToken(request, seeds);
+        } else if (target.dialed()) {
+            awaitIssuer(request, issuer);
+        } else {
+            withInvitation(request, seeds, issuer);
         }
         return true;
     }
 
-    /// Returns false if the secret is not that of this cluster.
-    boolean runWithSecret(JoinRequest request, @Nullable Duration forgetAfter) throws IOException {
-        if (!SecretFile.hasCreated(request.token(), core.cluster().id())) {
-            return false;
+    /// The addresses of other members at which this node may reconnect.
+    private JoinSeeds seeds(JoinRequest request, Credential kind, Target target)
+            throws RefusedException {
+        if (target.dialed()) {
+            return new JoinSeeds(List.of());
         }
-        settings.requireTimeout(forgetAfter);
-        JoinSeeds seeds = JoinSeeds.only(request.via(), core.config());
-        confirm(request, seeds.without(Rejoiner.addresses(core.gossip().view().own())));
-        return true;
+        JoinSeeds seeds =
+                kind == Credential.SECRET_FILE
+                        ? JoinSeeds.only(request.via(), core.config())
+                        : JoinSeeds.of(
+                                request.via(),
+                                target.seeds(),
+                                target.entryPoint(),
+                                EntryDialing.proxies(core.config()));
+        return seeds.without(Rejoiner.addresses(core.gossip().view().own()));
     }
 
     /// Succeeds on any member with these settings. Tries the seeds only if a peer is missing.
@@ -155,19 +156,28 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
         return core.gossip().view().alive().stream().map(Member::id).collect(Collectors.toSet());
     }
 
-    private static Target target(String text) throws RefusedException {
-        if (Invitation.hasPrefix(text)) {
-            Invitation invitation = Redeemer.parse(text);
-            return new Target(
-                    invitation.cluster(),
-                    invitation.seeds(),
-                    invitation.entryPoint(),
-                    invitation.issuer().id(),
-                    invitation.isDialed());
-        }
-        JoinToken token = NodeMaker.token(text);
-        token.secret().destroy();
-        return new Target(token.cluster(), token.seeds(), null, null, false);
+    /// Null if the credential is for another cluster.
+    private @Nullable Target target(String text, Credential kind) throws RefusedException {
+        ClusterId own = core.cluster().id();
+        return switch (kind) {
+            case SECRET_FILE ->
+                    SecretFile.hasCreated(text, own)
+                            ? new Target(List.of(), null, null, false)
+                            : null;
+            case INVITATION -> {
+                Invitation it = Redeemer.parse(text);
+                yield it.cluster().equals(own)
+                        ? new Target(it.seeds(), it.entryPoint(), it.issuer().id(), it.isDialed())
+                        : null;
+            }
+            case TOKEN -> {
+                JoinToken token = NodeMaker.token(text);
+                token.secret().destroy();
+                yield token.cluster().equals(own)
+                        ? new Target(token.seeds(), null, null, false)
+                        : null;
+            }
+        };
     }
 
     private boolean isAnyPeerMissing() {

@@ -4,9 +4,7 @@ package warren.agent.join;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.Closeable;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,9 +28,7 @@ import warren.agent.host.JoinConnection;
 import warren.agent.host.LinuxHost;
 import warren.agent.host.Stubs;
 import warren.agent.invitation.Redeemer;
-import warren.agent.member.GossipLoop;
 import warren.agent.member.MemberListener;
-import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.store.StateDirectory;
 import warren.agent.store.TestNodes;
@@ -42,7 +38,6 @@ import warren.cluster.join.InvitationId;
 import warren.cluster.join.Redemption;
 import warren.cluster.join.RedemptionInitiator;
 import warren.cluster.node.FastCurves;
-import warren.cluster.node.HostPort;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
@@ -60,24 +55,18 @@ class JoinBurstTest {
     private final Host host = new LinuxHost(new FakeTunnel());
     private final SavedNode member = TestNodes.node("member", 1);
     private final List<NodeId> uses = new CopyOnWriteArrayList<>();
-    private GossipLoop gossip;
-    private Closeable listener;
-    private HostPort seed;
+    @AutoClose private LoopbackMember running;
 
     @BeforeEach
     void listen() throws IOException {
-        NodeFiles files = new NodeFiles(StateDirectory.open(directory));
-        TestNodes.save(files, member);
         MemberListener ignoring = Stubs.of(MemberListener.class, (_, _, _) -> null);
-        gossip = new GossipLoop(host, member, files, 51821, ignoring);
-        gossip.start();
-        try (ServerSocket probe = new ServerSocket(0)) {
-            seed = new HostPort("127.0.0.1", probe.getLocalPort());
-        }
-        listener =
-                host.listen(
-                        seed.port(),
-                        new JoinServer(host, member, gossip, () -> null, ignoring, this::decide));
+        running =
+                LoopbackMember.start(
+                        host,
+                        member,
+                        directory,
+                        ignoring,
+                        it -> new JoinServer(host, member, it, () -> null, ignoring, this::decide));
     }
 
     private Redemption decide(InvitationId id, NodeId holder) {
@@ -86,12 +75,6 @@ class JoinBurstTest {
         }
         uses.add(holder);
         return new Redemption.Granted(TestNodes.secret());
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        listener.close();
-        gossip.stop();
     }
 
     /// Without refunds, the rate limit would make the last hosts give up.
@@ -108,7 +91,7 @@ class JoinBurstTest {
             }
         }
         assertEquals(HOSTS, uses.size());
-        assertEquals(HOSTS, gossip.view().members().size());
+        assertEquals(HOSTS, running.gossip().view().members().size());
     }
 
     @ParameterizedTest
@@ -130,13 +113,13 @@ class JoinBurstTest {
             SavedNode node = TestNodes.node("n" + i, 2 + i);
             JoinDialer.Welcome _ =
                     new JoinDialer(host, TestNodes.CLUSTER, TestNodes.secret(), node.identity())
-                            .join(JoinAddress.tcp(List.of(seed)), _ -> node.own());
+                            .join(JoinAddress.tcp(List.of(running.seed())), _ -> node.own());
         }
     }
 
     /// Returns false if the member is busy.
     private boolean isAnswered(InvitationId id, int holderSeed) throws IOException {
-        var target = new JoinAddress.Tcp(seed).resolve().getFirst();
+        var target = new JoinAddress.Tcp(running.seed()).resolve().getFirst();
         try (JoinConnection connection = FailedDial.connect(target, host);
                 var holder = new RedemptionInitiator(invitation(id))) {
             connection.write(holder.start(host.random()));
@@ -152,7 +135,7 @@ class JoinBurstTest {
     }
 
     private JoinDialer.Welcome redeemAndJoin(SavedNode node) throws IOException {
-        List<JoinAddress> seeds = JoinAddress.tcp(List.of(seed));
+        List<JoinAddress> seeds = JoinAddress.tcp(List.of(running.seed()));
         StateDirectory state = StateDirectory.open(directory.resolve(node.own().name()));
         ClusterSecret secret =
                 new Redeemer(host, state, invitation(OPEN)).redeem(seeds, _ -> null).secret();
@@ -161,6 +144,6 @@ class JoinBurstTest {
     }
 
     private Invitation invitation(InvitationId id) {
-        return Invitation.issue(TestNodes.CLUSTER, member.identity(), id, List.of(seed));
+        return Invitation.issue(TestNodes.CLUSTER, member.identity(), id, List.of(running.seed()));
     }
 }

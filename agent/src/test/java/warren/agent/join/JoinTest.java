@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,55 +53,37 @@ class JoinTest {
     private final SavedNode member = TestNodes.node("member", 1);
     private final SavedNode joiner = TestNodes.node("joiner", 2);
     private final List<String> installed = new ArrayList<>();
-    private GossipLoop gossip;
-    private Closeable listener;
-    private HostPort seed;
+    @AutoClose private LoopbackMember running;
 
     @BeforeEach
     void listen() throws IOException {
-        NodeFiles files = new NodeFiles(StateDirectory.open(directory));
-        TestNodes.save(files, member);
-        gossip = new GossipLoop(host, member, files, 51821, new Recorder());
-        gossip.start();
-        int port = freePort();
-        listener = host.listen(port, joinServer(true));
-        seed = new HostPort("127.0.0.1", port);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket probe = new ServerSocket(0)) {
-            return probe.getLocalPort();
-        }
-    }
-
-    @AfterEach
-    void close() throws IOException, InterruptedException {
-        listener.close();
-        gossip.stop();
+        running =
+                LoopbackMember.start(
+                        host, member, directory, new Recorder(), it -> joinServer(it, true));
     }
 
     @Test
     void joinerIsInstalledBeforeTheResponseAndLearnsAllNodes() throws IOException {
         JoinDialer.Welcome welcome =
-                dialer(joiner).join(JoinAddress.tcp(List.of(seed)), _ -> joiner.own());
+                dialer(joiner).join(JoinAddress.tcp(List.of(running.seed())), _ -> joiner.own());
         assertEquals(List.of("joiner from 127.0.0.1"), installed);
         assertEquals(TestNodes.DESCRIPTOR, welcome.joined().cluster());
         assertEquals(member.own(), welcome.joined().responder());
         assertTrue(
                 welcome.joined().nodes().stream()
                         .anyMatch(node -> node.record().equals(member.own())));
-        assertEquals("joiner", gossip.view().members().getFirst().record().name());
+        assertEquals("joiner", running.gossip().view().members().getFirst().record().name());
     }
 
     /// A node may leave while its rejoin is still connecting.
     @Test
     void theRecordIsReadOnlyAfterConnecting() throws IOException {
-        HostPort closed = new HostPort("127.0.0.1", freePort());
+        HostPort closed = new HostPort("127.0.0.1", LoopbackMember.freePort());
         List<Long> reads = new ArrayList<>();
         JoinDialer.Welcome _ =
                 dialer(joiner)
                         .join(
-                                JoinAddress.tcp(List.of(closed, seed)),
+                                JoinAddress.tcp(List.of(closed, running.seed())),
                                 above -> {
                                     reads.add(above);
                                     return joiner.own();
@@ -112,7 +94,7 @@ class JoinTest {
     @Test
     void joinerIsSavedBeforeTheResponse() throws IOException {
         JoinDialer.Welcome _ =
-                dialer(joiner).join(JoinAddress.tcp(List.of(seed)), _ -> joiner.own());
+                dialer(joiner).join(JoinAddress.tcp(List.of(running.seed())), _ -> joiner.own());
         SavedNode saved = new NodeFiles(StateDirectory.open(directory)).load();
         assertEquals(List.of(new KnownNode(joiner.own(), MemberState.ALIVE, 1)), saved.others());
     }
@@ -129,9 +111,12 @@ class JoinTest {
         IOException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
-                        () -> dialer.join(JoinAddress.tcp(List.of(seed)), _ -> joiner.own()));
+                        () ->
+                                dialer.join(
+                                        JoinAddress.tcp(List.of(running.seed())),
+                                        _ -> joiner.own()));
         assertEquals("not in 10.100.0.0/16", e.getMessage());
-        assertEquals(List.of(), gossip.view().members());
+        assertEquals(List.of(), running.gossip().view().members());
         assertEquals(List.of(), installed);
     }
 
@@ -146,16 +131,19 @@ class JoinTest {
         JoinDialer.NotJoinedException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
-                        () -> dialer.join(JoinAddress.tcp(List.of(seed)), _ -> joiner.own()));
+                        () ->
+                                dialer.join(
+                                        JoinAddress.tcp(List.of(running.seed())),
+                                        _ -> joiner.own()));
         assertEquals(1, String.valueOf(e.getMessage()).lines().count());
         assertEquals(List.of(), installed);
-        assertEquals(List.of(), gossip.view().members());
+        assertEquals(List.of(), running.gossip().view().members());
     }
 
     @Test
     void evictedMemberRefusesJoins() throws IOException {
-        HostPort evicted = new HostPort("127.0.0.1", freePort());
-        try (Closeable _ = host.listen(evicted.port(), joinServer(false))) {
+        HostPort evicted = new HostPort("127.0.0.1", LoopbackMember.freePort());
+        try (Closeable _ = host.listen(evicted.port(), joinServer(running.gossip(), false))) {
             assertThrows(
                     JoinDialer.NotJoinedException.class,
                     () ->
@@ -163,12 +151,12 @@ class JoinTest {
                                     .join(JoinAddress.tcp(List.of(evicted)), _ -> joiner.own()));
         }
         assertEquals(List.of(), installed);
-        assertEquals(List.of(), gossip.view().members());
+        assertEquals(List.of(), running.gossip().view().members());
     }
 
     @Test
     void skipsDeadSeedsAndNamesThemIfAllAreDead() throws IOException {
-        HostPort dead = new HostPort("127.0.0.1", freePort());
+        HostPort dead = new HostPort("127.0.0.1", LoopbackMember.freePort());
         JoinDialer dialer = dialer(joiner);
         JoinDialer.NotJoinedException e =
                 assertThrows(
@@ -177,7 +165,7 @@ class JoinTest {
         assertTrue(String.valueOf(e.getMessage()).contains(dead.toString()), e.getMessage());
         assertEquals(
                 member.own(),
-                dialer.join(JoinAddress.tcp(List.of(dead, seed)), _ -> joiner.own())
+                dialer.join(JoinAddress.tcp(List.of(dead, running.seed())), _ -> joiner.own())
                         .joined()
                         .responder());
     }
@@ -195,11 +183,12 @@ class JoinTest {
     @Test
     void joinerWithOldStateSignsANewerRecord() throws IOException {
         JoinDialer dialer = dialer(joiner);
-        JoinDialer.Welcome _ = dialer.join(JoinAddress.tcp(List.of(seed)), _ -> newer(joiner, 5));
+        JoinDialer.Welcome _ =
+                dialer.join(JoinAddress.tcp(List.of(running.seed())), _ -> newer(joiner, 5));
         List<Long> asked = new ArrayList<>();
         JoinDialer.Welcome _ =
                 dialer.join(
-                        JoinAddress.tcp(List.of(seed)),
+                        JoinAddress.tcp(List.of(running.seed())),
                         above -> {
                             asked.add(above);
                             return above == 0 ? joiner.own() : newer(joiner, above + 1);
@@ -219,7 +208,8 @@ class JoinTest {
         for (int i = 0; i < 4; i++) {
             byte[] noise = new byte[1 + bytes.nextInt(4000)];
             bytes.nextBytes(noise);
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), seed.port())) {
+            try (Socket socket =
+                    new Socket(InetAddress.getLoopbackAddress(), running.seed().port())) {
                 socket.setSoTimeout(20_000);
                 socket.getOutputStream().write(noise);
                 socket.shutdownOutput();
@@ -228,12 +218,12 @@ class JoinTest {
                 // The server may also reset the connection.
             }
         }
-        assertEquals(List.of(), installed, "seed " + fixed);
-        assertEquals(List.of(), gossip.view().members(), "seed " + fixed);
+        assertEquals(List.of(), installed, "running.seed() " + fixed);
+        assertEquals(List.of(), running.gossip().view().members(), "running.seed() " + fixed);
         assertEquals(
                 member.own(),
                 dialer(joiner)
-                        .join(JoinAddress.tcp(List.of(seed)), _ -> joiner.own())
+                        .join(JoinAddress.tcp(List.of(running.seed())), _ -> joiner.own())
                         .joined()
                         .responder());
     }
@@ -241,14 +231,14 @@ class JoinTest {
     @Test
     void aReplayedJoinIsRefused() throws IOException {
         byte[] captured;
-        try (RecordingProxy proxy = new RecordingProxy(seed.port())) {
+        try (RecordingProxy proxy = new RecordingProxy(running.seed().port())) {
             HostPort through = new HostPort("127.0.0.1", proxy.port());
             JoinDialer.Welcome _ =
                     dialer(joiner).join(JoinAddress.tcp(List.of(through)), _ -> joiner.own());
             captured = proxy.sentByClient();
         }
         assertEquals(1, installed.size());
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), seed.port())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), running.seed().port())) {
             socket.setSoTimeout(20_000);
             socket.getOutputStream().write(captured);
             socket.shutdownOutput();
@@ -266,12 +256,17 @@ class JoinTest {
         try {
             for (int i = 0; i < 400; i++) {
                 InetAddress source = InetAddress.getByName("127.0.1." + (1 + i % 40));
-                silent.add(new Socket(InetAddress.getLoopbackAddress(), seed.port(), source, 0));
+                silent.add(
+                        new Socket(
+                                InetAddress.getLoopbackAddress(),
+                                running.seed().port(),
+                                source,
+                                0));
             }
             assertEquals(
                     member.own(),
                     dialer(joiner)
-                            .join(JoinAddress.tcp(List.of(seed)), _ -> joiner.own())
+                            .join(JoinAddress.tcp(List.of(running.seed())), _ -> joiner.own())
                             .joined()
                             .responder());
         } finally {
@@ -283,7 +278,7 @@ class JoinTest {
 
     @Test
     void closesSilentConnections() throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), seed.port())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), running.seed().port())) {
             socket.setSoTimeout(60_000);
             assertEquals(0, socket.getInputStream().readAllBytes().length);
         }
@@ -291,22 +286,22 @@ class JoinTest {
 
     @Test
     void ownRecordsAreOnDiskBeforeTheyArePublished() throws IOException {
-        NodeRecord record = gossip.recordAbove(41);
+        NodeRecord record = running.gossip().recordAbove(41);
         assertEquals(42, record.sequence());
         SavedNode saved = new NodeFiles(StateDirectory.open(directory)).load();
         assertEquals(record, saved.own());
-        assertEquals(record, gossip.view().own());
+        assertEquals(record, running.gossip().view().own());
     }
 
     @Test
     void aRecordThatCannotBeSavedIsNotPublished() throws IOException {
         Path obstacle = Files.createDirectory(directory.resolve("records.new"));
         Files.createFile(obstacle.resolve("in the way"));
-        assertThrows(IOException.class, () -> gossip.recordAbove(41));
-        assertEquals(member.own(), gossip.view().own());
+        assertThrows(IOException.class, () -> running.gossip().recordAbove(41));
+        assertEquals(member.own(), running.gossip().view().own());
         Files.delete(obstacle.resolve("in the way"));
         Files.delete(obstacle);
-        assertEquals(42, gossip.recordAbove(41).sequence());
+        assertEquals(42, running.gossip().recordAbove(41).sequence());
     }
 
     private JoinDialer dialer(SavedNode node) {
@@ -314,7 +309,7 @@ class JoinTest {
     }
 
     /// @param isMember whether the answering member still belongs to the cluster
-    private JoinServer joinServer(boolean isMember) {
+    private JoinServer joinServer(GossipLoop gossip, boolean isMember) {
         return new JoinServer(
                 host,
                 member,
@@ -341,7 +336,7 @@ class JoinTest {
         @Override
         public void installed(NodeId id, IpAddress source) {
             String name =
-                    gossip.view().members().stream()
+                    running.gossip().view().members().stream()
                             .filter(each -> each.id().equals(id))
                             .map(each -> each.record().name())
                             .findFirst()

@@ -3,6 +3,7 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,6 +47,8 @@ import warren.control.AttachRequest;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.KeyStatus;
+import warren.control.LeaveRequest;
+import warren.control.Membership;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.control.Status;
@@ -242,10 +245,20 @@ final class Agents implements AutoCloseable {
 
         private void join(String token) {
             try {
-                daemon.join(new JoinRequest(token, name, List.of()));
+                join(new JoinRequest(token, name, List.of()));
             } catch (IOException e) {
                 throw new UncheckedIOException(name, e);
             }
+        }
+
+        @CanIgnoreReturnValue
+        Membership join(JoinRequest request) throws IOException {
+            return daemon.call(Routes.JOIN, request).get();
+        }
+
+        @CanIgnoreReturnValue
+        Membership leave(LeaveRequest request) throws IOException {
+            return daemon.call(Routes.LEAVE, request).get();
         }
 
         String name() {

@@ -256,7 +256,7 @@ class AgentsTest {
         Agents.Agent b = agents.join("b", a);
         b.attach();
         agents.pass(Duration.ofSeconds(10));
-        b.daemon().leave(new LeaveRequest(true));
+        b.leave(new LeaveRequest(true));
         assertEquals(
                 """
                 link eth0 mtu 1500 up

@@ -368,7 +368,7 @@ class DevicesTest {
         assertTrue(gateway.host().reservedPorts().contains(51823));
         gateway.configure("device-port = 51900\n");
         assertTrue(gateway.host().reservedPorts().contains(51900));
-        var _ = gateway.daemon().leave(new LeaveRequest(true));
+        var _ = gateway.leave(new LeaveRequest(true));
         assertEquals(Set.of(), gateway.host().reservedPorts());
     }
 
@@ -380,7 +380,7 @@ class DevicesTest {
                 "no device with that name",
                 () -> api().call(Routes.REMOVE_DEVICE, new DeviceRef("phone")));
         assertRefusedWithoutChange(
-                "gateway of 1 device", () -> gateway.daemon().leave(new LeaveRequest(false)));
+                "gateway of 1 device", () -> gateway.leave(new LeaveRequest(false)));
 
         api().call(Routes.REMOVE_DEVICE, new DeviceRef("LAPTOP"));
 
@@ -630,7 +630,7 @@ class DevicesTest {
     void theDevicesOfAnEarlierNodeAreIgnored() throws IOException {
         api().call(Routes.ADD_DEVICE, named("laptop"));
         String left = Files.readString(gateway.file("devices.json"));
-        gateway.daemon().leave(new LeaveRequest(true));
+        gateway.leave(new LeaveRequest(true));
         assertFalse(Files.exists(gateway.file("devices.json")));
         assertFalse(gateway.rawText().contains("wrdev"));
 

@@ -273,9 +273,9 @@ class DiagnosticsTest {
     void aReinstalledMachineIsRecognisedAndItsOldNodeCanBeForgotten() throws IOException {
         String old = b.status().node().id();
         agents.network().connect((from, to) -> from != b.host() && to != b.host());
-        b.daemon().leave(new LeaveRequest(true));
+        b.leave(new LeaveRequest(true));
         agents.unite();
-        b.daemon().join(new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "b", List.of()));
+        b.join(new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "b", List.of()));
         agents.pass(Duration.ofSeconds(40));
         String handle = old.substring(0, 8);
         for (Agents.Agent each : agents.all()) {
@@ -298,7 +298,7 @@ class DiagnosticsTest {
 
     @Test
     void doctorWorksWithoutACluster() throws IOException {
-        c.daemon().leave(new LeaveRequest(true));
+        c.leave(new LeaveRequest(true));
         assertFalse(ProblemCode.JOIN_PORT_IN_USE.isIn(c.daemon().doctor().diagnoses()));
         c.host().refuseJoinPortCheck();
         assertTrue(ProblemCode.JOIN_PORT_IN_USE.isIn(c.daemon().doctor().diagnoses()));

@@ -59,8 +59,8 @@ final class DialedInvitationTest {
         c = host("c", MemoryInternet.Uplink.SYMMETRIC_NAT);
         server = host("server", MemoryInternet.Uplink.PUBLIC);
         old.daemon().init(new InitRequest("old", null, List.of()));
-        join(b, invite(old).invitation());
-        join(c, invite(old).invitation());
+        join(b, invite(old).created().invitation());
+        join(c, invite(old).created().invitation());
         pass(30);
     }
 
@@ -85,7 +85,7 @@ final class DialedInvitationTest {
 
     @CanIgnoreReturnValue
     private static Membership join(Agents.Agent agent, String invitation) throws IOException {
-        return agent.daemon().join(new JoinRequest(invitation, agent.name(), List.of()));
+        return agent.join(new JoinRequest(invitation, agent.name(), List.of()));
     }
 
     private void assertNoLongerDials(Agents.Agent issuer) throws IOException {
@@ -145,10 +145,10 @@ final class DialedInvitationTest {
 
     @Test
     void aMemberCanLeaveAndJoinAgainWithOneInvitation() throws IOException {
-        String before = join(server, invite(old).invitation()).id();
+        String before = join(server, invite(old).created().invitation()).id();
         String invitation = dial(b).invitation();
         pass(10);
-        server.daemon().leave(new LeaveRequest(false));
+        server.leave(new LeaveRequest(false));
         assertNotEquals(before, join(server, invitation).id());
     }
 
@@ -174,7 +174,9 @@ final class DialedInvitationTest {
         assertEquals(List.of(), invite(old).warnings());
         InvitationDetail plain = invite(b);
         assertTrue(plain.warnings().getFirst().contains("--dial"));
-        var refusal = assertThrows(RefusedException.class, () -> join(server, plain.invitation()));
+        var refusal =
+                assertThrows(
+                        RefusedException.class, () -> join(server, plain.created().invitation()));
         assertTrue(refusal.getMessage().contains("--dial"), refusal::getMessage);
     }
 

@@ -39,7 +39,7 @@ final class DisconnectedClientTest {
             internet.connect(member.host(), Uplink.PUBLIC);
             internet.connect(client.host(), Uplink.SYMMETRIC_NAT);
             for (Agent agent : List.of(member, client)) {
-                agent.daemon().join(new JoinRequest(token, agent.name(), List.of()));
+                agent.join(new JoinRequest(token, agent.name(), List.of()));
             }
             internet.connect(client.host(), Uplink.HTTPS_ONLY);
             agents.pass(Duration.ofMinutes(1));

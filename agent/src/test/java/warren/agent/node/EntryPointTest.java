@@ -60,6 +60,7 @@ class EntryPointTest {
     private static String invitation(Agent issuer) throws IOException {
         return issuer.daemon()
                 .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                .created()
                 .invitation();
     }
 
@@ -139,7 +140,7 @@ class EntryPointTest {
     @Test
     void leavingRemovesTheCertificateAndStopsTheProcess() throws IOException {
         configure("websocket = 443\n");
-        entry.daemon().leave(new LeaveRequest(true));
+        entry.leave(new LeaveRequest(true));
         assertFalse(Files.exists(entry.file("websocket.pem")));
         assertFalse(Files.exists(runtime(entry).resolve(Settings.FILE)));
     }
@@ -198,15 +199,14 @@ class EntryPointTest {
     void aUrlGivenToJoinIsSavedAndFollowsTheRecordsFingerprint() throws IOException {
         configure("websocket = 443\nwebsocket-url = wss://internal.example\n");
         String via = "wss://" + entry.host().address() + ":8443";
-        member.daemon().join(new JoinRequest(invitation(entry), null, List.of(), false, via));
+        member.join(new JoinRequest(invitation(entry), null, List.of(), false, via));
         assertEquals(
                 entry.saved().own().id() + " " + via + "\n",
                 Files.readString(member.file("entry-points")));
 
         var invalid =
                 new JoinRequest(invitation(entry), null, List.of(), false, "ws://plain.example");
-        RefusedException refused =
-                assertThrows(RefusedException.class, () -> member.daemon().join(invalid));
+        RefusedException refused = assertThrows(RefusedException.class, () -> member.join(invalid));
         assertTrue(refused.getMessage().contains("invalid --via"), refused.getMessage());
     }
 

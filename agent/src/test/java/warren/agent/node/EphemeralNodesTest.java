@@ -352,9 +352,8 @@ class EphemeralNodesTest extends TwoPermanentNodes {
     void aReplacementWithTheSameNameIsFoundByWhyAndSparedByForget() throws IOException {
         agents.destroy(runner(Duration.ofMinutes(10)));
         Agent replacement = agents.new Agent("replacement");
-        replacement
-                .daemon()
-                .join(new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "runner", List.of()));
+        replacement.join(
+                new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "runner", List.of()));
         pass(30);
 
         assertTrue(
@@ -390,6 +389,7 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         String invitation =
                 a.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .created()
                         .invitation();
         JoinRequest join = new JoinRequest(invitation, null, List.of());
 
@@ -420,7 +420,7 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         pass(300);
         Agent c = agents.join("c", a);
         pass(10);
-        a.daemon().leave(new LeaveRequest(false));
+        a.leave(new LeaveRequest(false));
         agents.destroy(b);
         runner.restart();
         pass(70);
@@ -434,6 +434,7 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         String invitation =
                 c.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .created()
                         .invitation();
         assertTrue(
                 runner.daemon()

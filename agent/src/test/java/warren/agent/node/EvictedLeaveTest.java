@@ -30,7 +30,7 @@ final class EvictedLeaveTest {
             agents.pass(Duration.ofSeconds(5));
             a.daemon().call(Routes.EVICT, new NodeRequest("b"));
             agents.pass(Duration.ofSeconds(seconds));
-            assertFalse(b.daemon().leave(new LeaveRequest(true)).peersUnreached(), seconds + " s");
+            assertFalse(b.leave(new LeaveRequest(true)).peersUnreached(), seconds + " s");
         }
     }
 }

@@ -84,14 +84,14 @@ class FailedJoinTest {
     @ValueSource(strings = {"identity", "node.json", "records"})
     void aJoinThatCannotBeSavedLeavesNoNode(String file) throws IOException {
         Path obstacle = Files.createDirectories(state().resolve(file + ".new/obstacle"));
-        assertThrows(IOException.class, () -> late.daemon().join(join));
+        assertThrows(IOException.class, () -> late.join(join));
         assertNoNode();
         if (!"records".equals(file)) {
             assertEquals(List.of(), seen(), "the cluster has heard of it");
         }
         Files.delete(obstacle);
         Files.delete(obstacle.getParent());
-        late.daemon().join(join);
+        late.join(join);
         assertEquals(Status.State.JOINED, late.status().state());
     }
 
@@ -99,11 +99,11 @@ class FailedJoinTest {
     @Test
     void aJoinWhoseAnswerWasLostLeavesNoSecondNode() throws IOException {
         member.host().loseWelcomes(true);
-        assertThrows(IOException.class, () -> late.daemon().join(join));
+        assertThrows(IOException.class, () -> late.join(join));
         assertNoNode();
         assertEquals(1, seen().size(), "the member has not admitted it");
         member.host().loseWelcomes(false);
-        late.daemon().join(join);
+        late.join(join);
         agents.pass(Duration.ofSeconds(10));
         assertEquals(List.of("alive"), seen(), "the first attempt left another node");
     }
@@ -111,7 +111,7 @@ class FailedJoinTest {
     @Test
     void anInvitationOfAReplacedIssuerNeedsANewInvitation() throws IOException {
         JoinRequest old = invitation();
-        member.daemon().leave(new LeaveRequest(true));
+        member.leave(new LeaveRequest(true));
         member.daemon().init(new InitRequest("member", null, List.of()));
         assertFailure(old, "another node answers at the issuer's address", "warren invite");
     }
@@ -147,6 +147,7 @@ class FailedJoinTest {
         return new JoinRequest(
                 member.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .created()
                         .invitation(),
                 "late",
                 List.of());
@@ -155,8 +156,7 @@ class FailedJoinTest {
     /// Checks the refusal, and that `status` repeats its parts.
     private void assertFailure(JoinRequest request, String summary, String firstRemedy) {
         RefusalDetail refusal =
-                RefusalDetail.of(
-                        assertThrows(RefusedException.class, () -> late.daemon().join(request)));
+                RefusalDetail.of(assertThrows(RefusedException.class, () -> late.join(request)));
         assertEquals("cannot join: " + summary, refusal.summary());
         assertTrue(refusal.remedies().getFirst().line().contains(firstRemedy), refusal::toString);
         assertEquals(
@@ -183,8 +183,7 @@ class FailedJoinTest {
         for (JoinRequest request : List.of(join, invitation())) {
             RefusalDetail refusal =
                     RefusalDetail.of(
-                            assertThrows(
-                                    RefusedException.class, () -> late.daemon().join(request)));
+                            assertThrows(RefusedException.class, () -> late.join(request)));
             assertEquals(
                     "cannot join: the overlay network 10.100.0.0/16 overlaps this host's route 10.100.7.0/24 dev eth7",
                     refusal.summary());

@@ -97,11 +97,11 @@ class IfNeededTest extends TwoPermanentNodes {
         String invitation =
                 a.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .created()
                         .invitation();
-        c.daemon().join(new JoinRequest(invitation, "WEB1", List.of("WEB1.example")));
+        c.join(new JoinRequest(invitation, "WEB1", List.of("WEB1.example")));
         assertTrue(
-                c.daemon()
-                        .join(new JoinRequest(invitation, "web1", List.of("web1.example")))
+                c.join(new JoinRequest(invitation, "web1", List.of("web1.example")))
                         .alreadyMember());
     }
 
@@ -123,7 +123,7 @@ class IfNeededTest extends TwoPermanentNodes {
 
     @Test
     void forgetSkipsOnlyNodesThatAreGone() throws IOException {
-        agents.join("left", a).daemon().leave(new LeaveRequest(false));
+        agents.join("left", a).leave(new LeaveRequest(false));
         agents.destroy(agents.join("dead", a));
         pass(60);
 

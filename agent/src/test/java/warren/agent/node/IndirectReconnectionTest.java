@@ -69,7 +69,7 @@ class IndirectReconnectionTest {
         Agent agent = agents.new Agent(name);
         internet.connect(agent.host(), Uplink.SYMMETRIC_NAT);
         String token = hub.daemon().call(Routes.TOKEN).token();
-        agent.daemon().join(new JoinRequest(token, name, List.of()));
+        agent.join(new JoinRequest(token, name, List.of()));
     }
 
     /// Reboots machines, whose records then hold the dead members in this state. Up to 40 of those

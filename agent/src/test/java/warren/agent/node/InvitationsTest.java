@@ -193,7 +193,7 @@ final class InvitationsTest {
         agents.pass(Duration.ofSeconds(10));
         second.daemon().call(Routes.EVICT, new NodeRequest("first"));
         agents.pass(Duration.ofSeconds(10));
-        first.daemon().leave(new LeaveRequest(true));
+        first.leave(new LeaveRequest(true));
         NewInvitation later = invite(1);
         issuer.restart();
 
@@ -212,7 +212,7 @@ final class InvitationsTest {
         Files.delete(obstacle);
         join(second, invitation);
 
-        first.daemon().leave(new LeaveRequest(true));
+        first.leave(new LeaveRequest(true));
         assertFalse(Files.exists(directory.resolve("first/pending-join")));
     }
 
@@ -220,7 +220,7 @@ final class InvitationsTest {
     void aLocalProblemCostsNoUse() throws Exception {
         NewInvitation invitation = invite(1);
         JoinRequest badName = new JoinRequest(invitation.invitation(), "no name", List.of());
-        assertThrows(RefusedException.class, () -> first.daemon().join(badName));
+        assertThrows(RefusedException.class, () -> first.join(badName));
         Files.createDirectories(directory.resolve("first/pending-join.new/x"));
         assertDenied("cannot save", first, invitation);
         join(second, invitation);
@@ -400,8 +400,7 @@ final class InvitationsTest {
 
     private static Membership join(Agents.Agent agent, NewInvitation invitation)
             throws IOException {
-        return agent.daemon()
-                .join(new JoinRequest(invitation.invitation(), agent.name(), List.of()));
+        return agent.join(new JoinRequest(invitation.invitation(), agent.name(), List.of()));
     }
 
     private static Problem refusal(String reason, Agents.Agent agent, NewInvitation invitation) {

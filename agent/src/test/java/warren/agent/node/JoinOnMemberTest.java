@@ -44,10 +44,7 @@ final class JoinOnMemberTest {
         a = agents.init("a");
         b = agents.new Agent("b");
         firstInvitation = invite();
-        member =
-                b.daemon()
-                        .join(new JoinRequest(firstInvitation, "b", List.of()))
-                        .withAlreadyMember();
+        member = b.join(new JoinRequest(firstInvitation, "b", List.of())).withAlreadyMember();
         agents.pass(Duration.ofSeconds(5));
     }
 
@@ -110,10 +107,10 @@ final class JoinOnMemberTest {
     @Test
     void repeatingTheFirstJoinSucceedsEvenIfTheIssuerIsDown() throws IOException {
         JoinRequest again = new JoinRequest(firstInvitation, "b", List.of());
-        assertEquals(member, b.daemon().join(again));
+        assertEquals(member, b.join(again));
         a.powerOff();
         agents.pass(Duration.ofMinutes(1));
-        assertEquals(member, b.daemon().join(again));
+        assertEquals(member, b.join(again));
         assertEquals(new PeerCount(1, 0, 0), b.status().peers(), "as the command reports it");
     }
 
@@ -122,7 +119,7 @@ final class JoinOnMemberTest {
         Agents.Agent c = agents.new Agent("c");
         JoinRequest request =
                 new JoinRequest(invite(), "c", List.of(c.host().address().toString()), true);
-        assertEquals(c.daemon().join(request).withAlreadyMember(), c.daemon().join(request));
+        assertEquals(c.join(request).withAlreadyMember(), c.join(request));
     }
 
     @Test
@@ -179,6 +176,7 @@ final class JoinOnMemberTest {
     private String invite() throws IOException {
         return a.daemon()
                 .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                .created()
                 .invitation();
     }
 
@@ -187,11 +185,11 @@ final class JoinOnMemberTest {
     }
 
     private Membership join(String token, @Nullable String via) throws IOException {
-        return b.daemon().join(request(token, via));
+        return b.join(request(token, via));
     }
 
     private Problem refusal(String text, JoinRequest request) {
-        RefusedException e = assertThrows(RefusedException.class, () -> b.daemon().join(request));
+        RefusedException e = assertThrows(RefusedException.class, () -> b.join(request));
         assertTrue(e.getMessage().contains(text), e::getMessage);
         return e.problem();
     }

@@ -240,11 +240,11 @@ class LostStateTest {
         a.restart();
         assertTrue(problem("identity").remedy().contains("`warren leave --force`"));
 
-        a.daemon().leave(new LeaveRequest(true));
+        a.leave(new LeaveRequest(true));
         assertFalse(a.host().kernel().render().contains("alias warren"), a.rawText());
         agents.pass(Duration.ofSeconds(60));
         b.daemon().call(Routes.FORGET, new NodeRequest(id));
-        a.daemon().join(new JoinRequest(b.daemon().call(Routes.TOKEN).token(), "a", List.of()));
+        a.join(new JoinRequest(b.daemon().call(Routes.TOKEN).token(), "a", List.of()));
         a.host().containers().reset();
         a.attach();
         assertHealthy();

@@ -67,7 +67,7 @@ class ManyContainersTest {
 
     @Test
     void leavingDetachesInBatches() throws IOException {
-        node.daemon().leave(new LeaveRequest(true));
+        node.leave(new LeaveRequest(true));
 
         assertFalse(node.rawText().contains("link wr"), node.rawText());
         assertEquals(2, versions.size());

@@ -119,19 +119,20 @@ final class MigratedClusterTest {
         assertThrows(
                 RefusedException.class,
                 () -> node("a").call(Routes.CREATE_INVITATION, new InviteRequest(null, null)));
-        assertThrows(RefusedException.class, () -> added.daemon().join(request));
+        assertThrows(RefusedException.class, () -> added.join(request));
 
         node("a").call(Routes.FORGET, new NodeRequest(StateSamples.id("4000774/c")));
-        added.daemon().join(request);
+        added.join(request);
 
         assertTrue(added.saved().cluster().network().flat());
 
         String invitation =
                 node("a")
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .created()
                         .invitation();
         Agents.Agent invited = agents.new Agent("invited");
-        invited.daemon().join(new JoinRequest(invitation, "invited", List.of()));
+        invited.join(new JoinRequest(invitation, "invited", List.of()));
         assertTrue(invited.saved().cluster().network().flat());
     }
 

@@ -24,6 +24,7 @@ import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.RefusedException;
+import warren.control.api.Routes;
 
 /// State from a later release is left alone, and every error advises upgrading.
 final class NewerStateTest {
@@ -46,8 +47,9 @@ final class NewerStateTest {
 
                 assertAdvice(daemon.status().status().problems().toString());
                 assertRefused(() -> daemon.init(new InitRequest("x", null, List.of())));
-                assertRefused(() -> daemon.join(new JoinRequest("token", "x", List.of())));
-                assertRefused(() -> daemon.leave(new LeaveRequest(false)));
+                assertRefused(
+                        () -> daemon.call(Routes.JOIN, new JoinRequest("token", "x", List.of())));
+                assertRefused(() -> daemon.call(Routes.LEAVE, new LeaveRequest(false)));
                 assertEquals(before, StateSamples.contents(directory));
             }
         }

@@ -102,20 +102,20 @@ class NodeLifecycleTest {
                                 real.secret(),
                                 List.of(new HostPort("172.31.5.2", 51820)))
                         .encode();
-        Daemon c = agents.new Agent("c").daemon();
+        var c = agents.new Agent("c");
         assertThrows(RefusedException.class, () -> c.join(new JoinRequest(token, "c", List.of())));
-        String problem = c.status().status().problems().getFirst();
+        String problem = c.status().problems().getFirst();
         assertTrue(problem.contains("open TCP port 51820"), problem);
         assertTrue(problem.contains("only private addresses"), problem);
         c.join(new JoinRequest(token, "c", List.of(), false, "192.168.0.2"));
-        assertFalse(c.status().diagnoses().stream().anyMatch(ProblemCode.JOIN_FAILED::matches));
+        assertFalse(c.diagnoses().stream().anyMatch(ProblemCode.JOIN_FAILED::matches));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void leaveSaysWhetherItReachedAPeer(boolean cutOff) throws IOException {
         agents.network().connect((_, _) -> !cutOff);
-        assertEquals(cutOff, b.daemon().leave(new LeaveRequest(true)).peersUnreached());
+        assertEquals(cutOff, b.leave(new LeaveRequest(true)).peersUnreached());
     }
 
     @Test

@@ -120,7 +120,7 @@ class NodeMetricsTest {
         }
         agents.pass(Duration.ofSeconds(5));
         assertEquals(List.of(), problems());
-        a.daemon().leave(new LeaveRequest(true)); // simulated loops serve only this thread
+        a.leave(new LeaveRequest(true)); // simulated loops serve only this thread
         String response = request(port, "GET /metrics");
         assertTrue(response.contains("\nwarren_joined 0.0"), response);
         assertTrue(

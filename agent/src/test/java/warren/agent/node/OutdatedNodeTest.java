@@ -70,8 +70,8 @@ final class OutdatedNodeTest {
         rotate(a, 4);
         b.restart();
         agents.pass(SETTLE);
-        b.daemon().leave(new LeaveRequest(true));
-        b.daemon().join(new JoinRequest(invite(a), "b", List.of()));
+        b.leave(new LeaveRequest(true));
+        b.join(new JoinRequest(invite(a), "b", List.of()));
 
         String problems = a.status().problems().toString();
         assertFalse(problems.contains("must rejoin"), problems);
@@ -148,8 +148,8 @@ final class OutdatedNodeTest {
         agents.pass(SETTLE);
         agents.unite();
         agents.pass(SETTLE);
-        b.daemon().leave(new LeaveRequest(true));
-        b.daemon().join(new JoinRequest(invite(a), "b2", List.of()));
+        b.leave(new LeaveRequest(true));
+        b.join(new JoinRequest(invite(a), "b2", List.of()));
         agents.pass(Duration.ofMinutes(6));
 
         b.powerOff();
@@ -187,7 +187,7 @@ final class OutdatedNodeTest {
 
     @Test
     void aSeedThatFoundedAnotherClusterIsNoProblem() throws IOException {
-        a.daemon().leave(new LeaveRequest(false));
+        a.leave(new LeaveRequest(false));
         a.daemon().init(new InitRequest("a", null, List.of()));
         agents.pass(SETTLE);
 
@@ -199,7 +199,7 @@ final class OutdatedNodeTest {
     @Test
     void unauthenticatedRefusalIsReportedUntilItStops() throws IOException {
         agents.divide();
-        a.daemon().leave(new LeaveRequest(false));
+        a.leave(new LeaveRequest(false));
         a.daemon().init(new InitRequest("a", null, List.of()));
         agents.unite();
         agents.pass(SETTLE);
@@ -207,7 +207,7 @@ final class OutdatedNodeTest {
         assertProblem(b, "secret-mismatch", "rejects this node's cluster secrets");
         invite(b);
 
-        a.daemon().leave(new LeaveRequest(false));
+        a.leave(new LeaveRequest(false));
         agents.pass(SETTLE);
         String problems = b.status().problems().toString();
         assertFalse(problems.contains("secret"), problems);
@@ -252,6 +252,7 @@ final class OutdatedNodeTest {
     private static String invite(Agents.Agent agent) throws IOException {
         return agent.daemon()
                 .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                .created()
                 .invitation();
     }
 
@@ -260,7 +261,6 @@ final class OutdatedNodeTest {
         assertFalse(problems.contains("leave --force"), problems);
         String cluster =
                 agents.new Agent("new")
-                        .daemon()
                         .join(new JoinRequest(invite(sound), "new", List.of()))
                         .cluster();
         assertEquals(sound.status().cluster(), cluster);

@@ -57,7 +57,7 @@ final class RecordLimitsTest {
         String token = seed.call(Routes.TOKEN).token();
         Daemon daemon = agents.new Agent("b").daemon();
         assertTooLong(() -> daemon.init(new InitRequest("b", null, endpoints(240))));
-        assertTooLong(() -> daemon.join(new JoinRequest(token, "b", endpoints(240))));
+        assertTooLong(() -> daemon.call(Routes.JOIN, new JoinRequest(token, "b", endpoints(240))));
         assertEquals(Status.State.UNINITIALISED, daemon.status().status().state());
         assertEquals(List.of(), seed.call(Routes.PEERS));
     }

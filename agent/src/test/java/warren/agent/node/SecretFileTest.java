@@ -170,7 +170,7 @@ final class SecretFileTest {
         Agents.Agent first = nodes.getFirst();
         Agents.Agent member = nodes.getLast();
         agents.cutOff(first);
-        first.daemon().leave(new LeaveRequest(true));
+        first.leave(new LeaveRequest(true));
         agents.unite();
 
         assertNotEquals(member.status().cluster(), init(first, secret).get().cluster());
@@ -184,7 +184,7 @@ final class SecretFileTest {
         assertEquals(Map.of("n0", "dead", "n1", "alive"), member.peerStates());
         assertEquals(List.of(), first.peers());
 
-        first.daemon().leave(new LeaveRequest(false));
+        first.leave(new LeaveRequest(false));
         join(first, secret, member);
         assertOneCluster();
         agents.pass(Duration.ofMinutes(2));

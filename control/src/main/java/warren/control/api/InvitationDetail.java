@@ -14,9 +14,4 @@ public record InvitationDetail(@Inline NewInvitation created, List<String> warni
     public InvitationDetail {
         warnings = List.copyOf(warnings);
     }
-
-    /// The secret text for `warren join`.
-    public String invitation() {
-        return created.invitation();
-    }
 }

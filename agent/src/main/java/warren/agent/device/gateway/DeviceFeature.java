@@ -131,7 +131,7 @@ public record DeviceFeature(
                     given == null
                             ? new X25519().publicKey(generated)
                             : DeviceRequests.publicKey(given);
-            core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+            awaitFirstSync();
             ContainerNetwork network = DeviceRequests.network(request.network(), core);
             requireRoom(name, key, network);
 
@@ -155,12 +155,16 @@ public record DeviceFeature(
         if (existing == null) {
             return Outcome.changed(add(request));
         }
-        core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+        awaitFirstSync();
         ContainerNetwork network = DeviceRequests.network(request.network(), core);
         DeviceRequests.requireSame(request, network, existing);
         GatewayEndpoint endpoint = GatewayEndpoint.of(request.endpoint(), core);
         return Outcome.unchanged(
                 describe(existing, null, network, gatewayKey(), endpoint, request));
+    }
+
+    private void awaitFirstSync() {
+        core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
     }
 
     private @Nullable Device find(String name) throws IOException {
@@ -321,7 +325,7 @@ public record DeviceFeature(
     /// Success would suggest that the device has no access. Gossip does not say whether a name
     /// belongs to a device or to a container.
     private void refuseIfListedElsewhere(String name) throws RefusedException {
-        core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+        awaitFirstSync();
         for (ContainerDetail each : names.containers()) {
             ClusterContainer listed = each.container();
             if (listed.name().equalsIgnoreCase(name)

@@ -117,17 +117,14 @@ public final class HealthAssessor {
 
     private HealthReport report(Connections connections, List<PeerEvidence> tested) {
         List<EntryFailure> failures = hostChecks.entryFailures().get();
-        HealthReport report =
-                HealthReport.of(
-                        hostChecks.results(),
-                        connections,
-                        tested,
-                        relayed(connections),
-                        failures,
-                        this::cloneAtEitherEnd);
-        return mayHaveExpired() && tested.stream().allMatch(it -> it.route() == null)
-                ? report.ofPossiblyExpiredNode()
-                : report;
+        return HealthReport.of(
+                hostChecks.results(),
+                connections,
+                tested,
+                relayed(connections),
+                failures,
+                this::cloneAtEitherEnd,
+                mayHaveExpired());
     }
 
     /// The node cannot know how long it was off, so silence since the start counts too.
@@ -194,7 +191,8 @@ public final class HealthAssessor {
                 Stream.ofNullable(peer).toList(),
                 relayed(connections),
                 hostChecks.entryFailures().get(),
-                this::cloneAtEitherEnd);
+                this::cloneAtEitherEnd,
+                false);
     }
 
     private List<String> relayed(Connections connections) {

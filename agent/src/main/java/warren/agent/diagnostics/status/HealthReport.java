@@ -32,13 +32,17 @@ public record HealthReport(
         List<Diagnosis> tolerated) {
     /// @param relayed the names of the peers that answer through a relay
     /// @param clones finds a clone at either end of the path to a peer. The checks report it too
+    /// @param mayHaveExpired whether this node is ephemeral, and has been out of contact for so
+    /// long
+    ///     that it may have expired
     static HealthReport of(
             List<CheckResult> checks,
             Connections connections,
             List<PeerEvidence> tested,
             List<String> relayed,
             List<EntryFailure> entryFailures,
-            Function<NodeId, Optional<Diagnosis>> clones) {
+            Function<NodeId, Optional<Diagnosis>> clones,
+            boolean mayHaveExpired) {
         List<Diagnosis> own = CheckResult.findingsOf(checks);
         PeerCount count = connections.count();
         Map<NodeId, Diagnosis> causes = new LinkedHashMap<>();
@@ -60,14 +64,25 @@ public record HealthReport(
                         .filter(cause -> !ProblemCode.CLONED_NODE.matches(cause))
                         .distinct()
                         .toList();
-        return new HealthReport(
+        PeerCount shown =
                 excluded
                         ? new PeerCount(count.total(), 0, 0)
-                        : new PeerCount(count.total(), connected, count.idle()),
-                checks.stream().map(check -> relevant(check, tolerated, relayed)).toList(),
-                summarise(remote, connections, tested),
-                causes,
-                tolerated);
+                        : new PeerCount(count.total(), connected, count.idle());
+        List<CheckResult> local =
+                checks.stream().map(check -> relevant(check, tolerated, relayed)).toList();
+        List<Diagnosis> summary = summarise(remote, connections, tested);
+        if (mayHaveExpired && fitsExpiry(shown, local, summary, tested)) {
+            summary =
+                    Stream.concat(
+                                    Stream.of(stranded()),
+                                    summary.stream()
+                                            .filter(
+                                                    it ->
+                                                            !ProblemCode.PEER_UNREACHABLE.matches(
+                                                                    it)))
+                            .toList();
+        }
+        return new HealthReport(shown, local, summary, causes, tolerated);
     }
 
     private static CheckResult relevant(
@@ -108,27 +123,19 @@ public record HealthReport(
         return all;
     }
 
-    /// The report of an ephemeral node that has been out of contact for so long that it may have
-    /// expired. Nodes that joined later do not look for it, so waiting may not help.
-    HealthReport ofPossiblyExpiredNode() {
-        boolean unexplained =
-                count.total() > 0
-                        && remote.stream().allMatch(HealthReport::fitsRemovedPeer)
-                        && count.connected() + count.idle() == 0
-                        && CheckResult.findingsOf(local).stream()
-                                .noneMatch(
-                                        it -> ProblemCode.impact(it) == ProblemCode.Impact.TUNNEL);
-        if (!unexplained) {
-            return this;
-        }
-        List<Diagnosis> rest =
-                remote.stream().filter(it -> !ProblemCode.PEER_UNREACHABLE.matches(it)).toList();
-        return new HealthReport(
-                count,
-                local,
-                Stream.concat(Stream.of(stranded()), rest.stream()).toList(),
-                causes,
-                tolerated);
+    /// Whether no peer answers, and nothing else explains that. Nodes that joined after an expiry
+    /// do not look for the expired node, so waiting may not help.
+    private static boolean fitsExpiry(
+            PeerCount count,
+            List<CheckResult> local,
+            List<Diagnosis> remote,
+            List<PeerEvidence> tested) {
+        return count.total() > 0
+                && count.connected() + count.idle() == 0
+                && tested.stream().allMatch(it -> it.route() == null)
+                && remote.stream().allMatch(HealthReport::fitsRemovedPeer)
+                && CheckResult.findingsOf(local).stream()
+                        .noneMatch(it -> ProblemCode.impact(it) == ProblemCode.Impact.TUNNEL);
     }
 
     /// Whether a peer that has left the cluster or vanished can cause this finding.

@@ -104,7 +104,8 @@ class HealthReportTest {
                                 .filter(ProblemCode.WEBSOCKET_UNREACHABLE::matches)
                                 .map(it -> new EntryFailure(new NodeId(0, 9), false, it))
                                 .toList(),
-                        _ -> Optional.empty())
+                        _ -> Optional.empty(),
+                        false)
                 .findings();
     }
 
@@ -209,11 +210,19 @@ class HealthReportTest {
                                 List.of(),
                                 List.of("c"),
                                 List.of(),
-                                _ -> Optional.empty())
+                                _ -> Optional.empty(),
+                                false)
                         .findings());
         assertEquals(
                 List.of(),
-                HealthReport.of(checks, all, List.of(), List.of(), List.of(), _ -> Optional.empty())
+                HealthReport.of(
+                                checks,
+                                all,
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                _ -> Optional.empty(),
+                                false)
                         .findings());
     }
 
@@ -305,6 +314,9 @@ class HealthReportTest {
         var peer = evidence(member(1, MemberState.ALIVE), 90, "BOTH_BEHIND_NAT RELAY_SILENT", side);
         Diagnosis found = assess(null, 1, List.of(peer)).getFirst();
         assertEquals("no-relay", found.code());
-        assertEquals("warren why hub", found.remedies().getFirst().command());
+        assertEquals(
+                "test the relay from this node: `warren why hub`; if the relay is gone for good, pipe"
+                        + " `warren invite --dial HOST` from both nodes into `warren join -` on a new public host",
+                found.remedy());
     }
 }
