@@ -13,9 +13,11 @@ import warren.control.RefusedException;
 
 /// Runs an exchange at the first of several addresses that completes it. Blocks the calling thread.
 public final class AddressSearch {
-    /// How long a new node waits for a busy member. A member admits about 50 nodes per second, and
-    /// 30 per minute even from a source whose other exchanges all fail.
-    private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(90);
+    /// How long a new node waits for a busy member. A member admits about 50 nodes per second. If
+    /// it is so overloaded that exchanges time out, they earn no refund, and it answers only 30 per
+    /// minute from one source. Fifty hosts then need 100 s. A redemption and the join after it may
+    /// each wait this long, and the command waits for five minutes.
+    private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(135);
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);

@@ -59,6 +59,6 @@ final class AddressSearchTest {
         assertThrows(
                 JoinDialer.NotJoinedException.class,
                 () -> AddressSearch.patiently(host, member, busy));
-        assertEquals(90, TimeUnit.NANOSECONDS.toSeconds(host.nanoTime() - startNanos), 2.0);
+        assertEquals(135, TimeUnit.NANOSECONDS.toSeconds(host.nanoTime() - startNanos), 2.0);
     }
 }
