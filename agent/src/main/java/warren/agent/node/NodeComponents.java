@@ -90,7 +90,7 @@ final class NodeComponents {
                         kernel,
                         host.openFilter(config.runDirectory()),
                         gossip,
-                        new Rejoiner(host, node, gossip, this::welcome),
+                        new Rejoiner(host, node, gossip, this::rejoined),
                         new LiveMap(cluster, gossip::view),
                         new AgentSocket(host, NodeAddress.of(cluster.id(), node.identity().id())));
         dataPlane = new DataPlane(core, attacher);
@@ -162,7 +162,12 @@ final class NodeComponents {
         reconciler.kernelChanged(event);
     }
 
-    /// Applies the result of a join exchange, before the first pass of the reconciler.
+    private void rejoined(JoinDialer.Welcome welcome) throws IOException {
+        welcome(welcome);
+        reconciler.passNow();
+    }
+
+    /// Applies the result of a join exchange. The caller then runs a pass of the reconciler.
     void welcome(JoinDialer.Welcome welcome) throws IOException {
         NodeRecord member = welcome.joined().responder();
         IpAddress address = welcome.responder();
