@@ -306,7 +306,8 @@ final class JoinCause {
                 .allMatch(JoinCause::isPrivate)) {
             remedies.add(USE_PUBLIC_ADDRESS);
         }
-        if (dials.stream().anyMatch(JoinCause::isPrivate)) {
+        // A token or secret file works at any member, so this host's network is the likelier cause.
+        if (credential == Credential.INVITATION && dials.stream().anyMatch(JoinCause::isPrivate)) {
             remedies.add(LET_MEMBER_DIAL);
         }
         if (dials.stream().noneMatch(it -> it.seed() instanceof JoinAddress.WebSocket)) {
