@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Prints the messages among the named classes as JSON, with every field set and every enum
 /// constant used: class and JSON, separated by a tab.
@@ -18,13 +19,18 @@ final class ApiSamples {
         Set<String> lines = new LinkedHashSet<>();
         for (String name : classes) {
             Class<?> type = Class.forName("warren.control." + name);
-            if (type.isRecord() && Message.class.isAssignableFrom(type)) {
+            if (type.isRecord() && Message.class.isAssignableFrom(type) && !isWrapper(type)) {
                 for (int variant = 0; variant < VARIANTS; variant++) {
                     lines.add(name + "\t" + ((Message) value(type, name, variant)).jsonText());
                 }
             }
         }
         lines.forEach(IO::println);
+    }
+
+    /// A record such as `Outcome` adds fields to any other message, which has its own samples.
+    private static boolean isWrapper(Class<?> type) {
+        return Stream.of(type.getRecordComponents()).anyMatch(it -> it.getType() == Message.class);
     }
 
     private static Object value(Type type, String field, int variant)
@@ -47,7 +53,7 @@ final class ApiSamples {
         }
         return switch (plain.getSimpleName()) {
             case "String" -> "sample-" + field;
-            case "boolean" -> true;
+            case "boolean", "Boolean" -> true;
             case "int", "Integer" -> field.length();
             case "long", "Long" -> (1L << 40) + field.length();
             default -> throw new IllegalArgumentException(plain.getName());
