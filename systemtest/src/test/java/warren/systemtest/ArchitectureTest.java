@@ -75,11 +75,12 @@ final class ArchitectureTest {
             agent.port may use problem setting kernel config dns host
             agent.config.check may use problem setting config port
             agent.map may use problem kernel container device member
+            agent.replica may use container map
             agent.feature may use api kernel store config metrics firewall host member join map
             agent.peer may use problem kernel process firewall tunnel host map
             agent.fastpath.steering may use api problem kernel config fastpath firewall container host map feature
             agent.invitation may use api problem store config metrics host member join map feature
-            agent.names may use api problem kernel config metrics container device dns host member map feature
+            agent.names may use replica api problem kernel config metrics container device dns host member map feature
             agent.diagnostics.remote may use problem host member map peer
             agent.key may use api problem store metrics tunnel host member join feature peer
             agent.websocket may use api problem kernel process store config host member join feature peer
@@ -92,8 +93,8 @@ final class ArchitectureTest {
             agent.attach may use api problem kernel container host member map feature access reconcile
             agent.diagnostics.doctor may use problem config kernel firewall device host member join map feature names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
             agent.cni may use api problem kernel store container tunnel feature names reconcile attach
-            agent.share may use container
-            agent.discovery may use api problem setting store config container host member map feature names share
+            agent.share may use container replica
+            agent.discovery may use replica api problem setting store config container host member map feature names share
             agent.docker may use dns share setting api problem kernel store firewall container host member map feature reconcile attach config
             agent.diagnostics may use docker dns problem host member map feature peer fastpath.steering names diagnostics.remote websocket access device.gateway diagnostics.status diagnostics.metrics diagnostics.why diagnostics.doctor api config kernel container""";
 

@@ -43,8 +43,8 @@ record DiscoveryChecks(DockerCluster cluster) {
                     details);
             assertTrue(docker("kill", "shared").err().contains("read-only"));
             cluster.onB.docker("kill", "--signal=QUIT", "shared").orFail(); // process 1 ignores it
-            awaitList("");
             awaitReadiness(cluster.a, "shared", "stopping");
+            awaitList("shared b /x\n"); // no replica can take its place
             assertEquals(
                     List.of("app.,?"),
                     Manual.find(

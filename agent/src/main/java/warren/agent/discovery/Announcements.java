@@ -6,13 +6,16 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import warren.agent.container.Availability;
 import warren.agent.container.Container;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.ShareMarker;
+import warren.agent.replica.Rank;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
@@ -22,7 +25,13 @@ import warren.net.IpAddress;
 /// that has changed are parsed again. Confined to one thread.
 final class Announcements {
     /// @param addresses as the node publishes them; see [#ownedAddresses]
-    record Announced(ContainerKey key, int hash, Readiness readiness, List<IpAddress> addresses) {
+    /// @param healthy false while the health check fails, even if the container is stopping
+    record Announced(
+            ContainerKey key,
+            int hash,
+            Readiness readiness,
+            boolean healthy,
+            List<IpAddress> addresses) {
         /// A node cannot offer a container at another node's address.
         List<IpAddress> ownedAddresses(NetworkMap map) {
             return addresses.stream().filter(it -> key.node().equals(map.owner(it))).toList();
@@ -34,6 +43,7 @@ final class Announcements {
                     key,
                     hash,
                     Collections.max(List.of(readiness, other.readiness)),
+                    healthy && other.healthy,
                     Stream.concat(addresses.stream(), other.addresses.stream())
                             .distinct()
                             .sorted()
@@ -41,15 +51,10 @@ final class Announcements {
         }
     }
 
-    /// How far this node can rely on what another node has published, best first.
-    enum Reach {
-        CURRENT,
-        AGENT_DOWN,
-        UNREACHABLE
-    }
-
     /// A node that has shared containers.
-    record Source(String name, Reach reach, List<Announced> containers) {}
+    ///
+    /// @param rank that of the node's ready containers
+    record Source(String name, Rank rank, List<Announced> containers) {}
 
     private record Parsed(List<NamedAddress> published, List<Announced> containers) {}
 
@@ -58,7 +63,7 @@ final class Announcements {
     /// This node comes first, then the others by ID.
     List<Source> read(NetworkMap map, Map<NodeId, List<NamedAddress>> names) {
         List<Source> sources =
-                new ArrayList<>(List.of(new Source(map.own().name(), Reach.CURRENT, local(map))));
+                new ArrayList<>(List.of(new Source(map.own().name(), Rank.READY, local(map))));
         Map<NodeId, Parsed> next = new HashMap<>();
         for (Member peer : map.peers()) {
             List<NamedAddress> published = names.getOrDefault(peer.id(), List.of());
@@ -68,49 +73,52 @@ final class Announcements {
                             ? known.containers
                             : parse(peer.id(), published);
             next.put(peer.id(), new Parsed(published, containers));
-            sources.add(new Source(peer.record().name(), reach(map, peer.id()), containers));
+            sources.add(new Source(peer.record().name(), Rank.on(map, peer.id()), containers));
         }
         parsed = next;
         sources.removeIf(it -> it.containers.isEmpty());
         return sources;
     }
 
-    private static Reach reach(NetworkMap map, NodeId node) {
-        if (!map.carriesTraffic(node)) {
-            return Reach.UNREACHABLE;
-        }
-        return map.agentAnswers(node) ? Reach.CURRENT : Reach.AGENT_DOWN;
-    }
-
     private static List<Announced> local(NetworkMap map) {
         Map<String, Announced> byId = new TreeMap<>();
         for (Container container : map.local().containers()) {
-            container
-                    .names()
-                    .availability()
-                    .shares()
-                    .forEach(it -> add(byId, map.own().id(), it, container.address()));
+            Availability state = container.names().availability();
+            state.shares()
+                    .forEach(
+                            it ->
+                                    add(
+                                            byId,
+                                            map.own().id(),
+                                            it,
+                                            state.healthy(),
+                                            container.address()));
         }
         return List.copyOf(byId.values());
     }
 
     private static List<Announced> parse(NodeId node, List<NamedAddress> published) {
         Map<String, Announced> byId = new TreeMap<>();
+        Set<IpAddress> unhealthy = ShareMarker.unhealthy(published);
         for (NamedAddress each : published) {
             Share share = ShareMarker.parse(each.name());
             if (share != null) {
-                add(byId, node, share, each.address());
+                add(byId, node, share, !unhealthy.contains(each.address()), each.address());
             }
         }
         return List.copyOf(byId.values());
     }
 
     private static void add(
-            Map<String, Announced> byId, NodeId node, Share share, IpAddress address) {
+            Map<String, Announced> byId,
+            NodeId node,
+            Share share,
+            boolean healthy,
+            IpAddress address) {
         var key = new ContainerKey(node, share.id());
         byId.merge(
                 share.id(),
-                new Announced(key, share.hash(), share.readiness(), List.of(address)),
+                new Announced(key, share.hash(), share.readiness(), healthy, List.of(address)),
                 Announced::merge);
     }
 }

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.discovery;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -23,7 +28,6 @@ import warren.agent.problem.ProblemCode;
 import warren.agent.share.DescriptionMessage;
 import warren.agent.share.EncodedDescription;
 import warren.agent.share.OwnDescriptions;
-import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
@@ -58,10 +62,10 @@ final class DiscoveryLoop {
     private final DescriptionStore store;
     private final DescriptionFetcher fetcher = new DescriptionFetcher(this::send);
     private final Announcements announcements = new Announcements();
-    private final Subscribers subscribers = new Subscribers();
-    private final DiscoveryServer server;
 
-    private volatile Listing listing;
+    /// The socket for all served networks, followed by a socket for each of them.
+    private final List<DiscoverySocket> sockets = new ArrayList<>();
+
     private volatile List<Diagnosis> problems = List.of();
     private List<Source> sources = List.of();
     private @Nullable MembersView members;
@@ -75,12 +79,13 @@ final class DiscoveryLoop {
         this.core = core;
         this.own = own;
         this.store = new DescriptionStore(core.files().directory());
-        this.listing = new Listing(new ServedNetworks(networks, NetworkTable.EMPTY), Map.of());
-        this.server =
-                new DiscoveryServer(
-                        core.config().runDirectory(),
-                        new DockerRoutes(() -> listing, subscribers, core.host()),
-                        Drain.TIMEOUT);
+        Path run = core.config().runDirectory();
+        sockets.add(new DiscoverySocket(run.resolve("discovery"), networks, core.host()));
+        for (String network : networks) {
+            sockets.add(
+                    new DiscoverySocket(
+                            run.resolve("discovery-" + network), List.of(network), core.host()));
+        }
         this.loop = core.host().loop("discovery", this::run);
     }
 
@@ -107,7 +112,10 @@ final class DiscoveryLoop {
 
     void stop() {
         loop.stop(Loop.TIMEOUT);
-        server.close();
+        // In parallel, because each socket waits for its clients.
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            sockets.forEach(socket -> threads.execute(socket::close));
+        }
         if (!loop.isRunning()) {
             store.unsaved().forEach(store::save);
         }
@@ -158,9 +166,13 @@ final class DiscoveryLoop {
                         || nowNanos - startNanos >= CATCH_UP_NANOS
                         || (namesCurrent && sending.isEmpty() && !hasSuspects(map));
         if (caughtUp) {
-            Diagnosis failure = server.listen();
+            List<Diagnosis> failures =
+                    sockets.stream().flatMap(it -> Stream.ofNullable(it.listen())).toList();
             problems =
-                    Stream.of(failure, incomplete(overdue, map))
+                    Stream.of(
+                                    failures.isEmpty() ? null : failures.getFirst(),
+                                    incomplete(overdue, map),
+                                    stale(listing().unreachable()))
                             .flatMap(Stream::ofNullable)
                             .toList();
             prune(map, nowNanos);
@@ -184,7 +196,7 @@ final class DiscoveryLoop {
     }
 
     private void update(NetworkMap map, long nowNanos) {
-        Listing before = listing;
+        Listing before = listing();
         var networks =
                 new ServedNetworks(before.networks().names(), core.gossip().networks().table());
         List<Source> next = announcements.read(map, core.gossip().names().all());
@@ -197,13 +209,27 @@ final class DiscoveryLoop {
         storeChanged = false;
         members = map.view();
         sources = next;
-        Listing after = Listing.of(networks, sources, map, store);
-        listing = after;
-        subscribers.publish(after.eventsSince(before));
+        Map<List<String>, Listing> byNetworks = new HashMap<>();
+        for (DiscoverySocket socket : sockets) {
+            socket.show(
+                    byNetworks.computeIfAbsent(
+                            socket.listing().networks().names(),
+                            names ->
+                                    Listing.of(
+                                            new ServedNetworks(names, networks.table()),
+                                            sources,
+                                            map,
+                                            store)));
+        }
         fetcher.want(
                 served(map, this::isMissing)
                         .collect(Collectors.toMap(Announced::key, Announced::hash)),
                 nowNanos);
+    }
+
+    /// The containers on all served networks.
+    private Listing listing() {
+        return sockets.getFirst().listing();
     }
 
     private boolean isMissing(Announced container) {
@@ -216,7 +242,7 @@ final class DiscoveryLoop {
         return sources.stream()
                 .flatMap(it -> it.containers().stream())
                 .filter(condition)
-                .filter(it -> !listing.networks().addressesOf(it, map).isEmpty());
+                .filter(it -> !listing().networks().addressesOf(it, map).isEmpty());
     }
 
     private void prune(NetworkMap map, long nowNanos) {
@@ -255,5 +281,31 @@ final class DiscoveryLoop {
                 .fix(
                         "check the connection from the proxy's node",
                         "warren why " + ShellText.quote(Collections.min(nodes)));
+    }
+
+    /// Null if no listed container is unreachable.
+    static @Nullable Diagnosis stale(List<ListedContainer> unreachable) {
+        if (unreachable.isEmpty()) {
+            return null;
+        }
+        String node = unreachable.getFirst().node();
+        return ProblemCode.DISCOVERY_STALE
+                .of("discovery lists containers that this node cannot reach")
+                .because(
+                        "proxies still send requests to "
+                                + NameList.of(
+                                        unreachable.stream()
+                                                .map(ListedContainer::qualifiedName)
+                                                .toList(),
+                                        NAMES_SHOWN))
+                .because(
+                        "no reachable replica has the same Compose project and service, or the same name")
+                .fix("start a replica on another host, which then replaces the listed container")
+                .fix(
+                        "on this node, find out why " + node + " is unreachable",
+                        "warren why " + ShellText.quote(node))
+                .fix(
+                        "if " + node + " is gone for good, run this on any node",
+                        "warren forget " + ShellText.quote(node));
     }
 }

@@ -37,9 +37,9 @@ final class DiscoveryServer implements AutoCloseable {
     private final Drain drain;
     private @Nullable WebServer server;
 
-    DiscoveryServer(Path runDirectory, DockerRoutes routes, Duration drainTimeout) {
+    DiscoveryServer(Path directory, DockerRoutes routes, Duration drainTimeout) {
         this.drain = new Drain(drainTimeout);
-        this.directory = runDirectory.resolve("discovery");
+        this.directory = directory;
         this.socket = directory.resolve("docker.sock");
         this.routes = routes;
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
+import warren.agent.container.Readiness;
 import warren.agent.share.Description;
 import warren.control.text.Printable;
 
@@ -71,7 +72,7 @@ final class DockerJson {
         out.writeStartObject().writeStringProperty("Id", container.id());
         out.writeArrayPropertyStart("Names").writeString("/" + description.name()).writeEndArray();
         out.writeStringProperty("Image", description.image())
-                .writeStringProperty("State", "running")
+                .writeStringProperty("State", container.state())
                 .writeNumberProperty("Created", description.created())
                 .writeStringProperty("Status", status(container));
         strings("Labels", container.labels(description));
@@ -91,6 +92,9 @@ final class DockerJson {
     /// container's name. The health comes last, as in Docker.
     private static String status(ListedContainer container) {
         String up = "Up on " + container.node();
+        if (container.readiness() == Readiness.PAUSED) {
+            return up + " (Paused)";
+        }
         return switch (container.health()) {
             case ListedContainer.NO_CHECK -> up;
             case "starting" -> up + " (health: starting)";
@@ -105,7 +109,8 @@ final class DockerJson {
                 .writeStringProperty("Id", container.id())
                 .writeStringProperty("Name", "/" + description.name());
         out.writeObjectPropertyStart("State")
-                .writeStringProperty("Status", "running")
+                .writeStringProperty("Status", container.state())
+                .writeBooleanProperty("Paused", container.readiness() == Readiness.PAUSED)
                 .writeBooleanProperty("Running", true);
         if (!container.health().equals(ListedContainer.NO_CHECK)) {
             strings("Health", Map.of("Status", container.health()));

@@ -27,11 +27,17 @@ record ListedContainer(
     }
 
     /// The word that Docker uses.
+    String state() {
+        return readiness == Readiness.PAUSED ? "paused" : "running";
+    }
+
+    /// The word that Docker uses. Docker counts a paused container's health check as failed.
     String health() {
-        if (readiness != Readiness.READY) {
-            return readiness.label();
-        }
-        return description.checked() ? "healthy" : NO_CHECK;
+        return switch (readiness) {
+            case STARTING, UNHEALTHY -> readiness.label();
+            case PAUSED -> description.checked() ? "unhealthy" : NO_CHECK;
+            case READY, STOPPING -> description.checked() ? "healthy" : NO_CHECK;
+        };
     }
 
     /// The container's shared labels, with those that this node adds.

@@ -2,68 +2,118 @@
 package warren.agent.discovery;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BinaryOperator;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import warren.agent.container.Readiness;
 import warren.agent.discovery.Announcements.Announced;
-import warren.agent.discovery.Announcements.Reach;
 import warren.agent.discovery.Announcements.Source;
 import warren.agent.map.NetworkMap;
+import warren.agent.replica.Rank;
+import warren.agent.replica.Replica;
+import warren.agent.replica.Selection;
 import warren.agent.share.EncodedDescription;
 import warren.control.text.NameHash;
 
 /// What the API shows at one moment. Immutable.
 ///
 /// @param containers by ID
-record Listing(ServedNetworks networks, Map<String, ListedContainer> containers) {
+/// @param unreachable those of the containers that are on a node that this node cannot reach
+record Listing(
+        ServedNetworks networks,
+        Map<String, ListedContainer> containers,
+        List<ListedContainer> unreachable) {
     /// @param action `start`, `die` or `health_status: STATUS`
     record Event(String action, String id) {}
 
-    private record Candidate(ListedContainer container, Reach reach) {}
+    private record Candidate(ListedContainer container, Rank rank) {
+        Replica replica(Rank as) {
+            return new Replica(container.addresses().getFirst().ip(), as, false, false);
+        }
+    }
 
-    /// Lists the announced containers that have a description, and are neither paused nor stopping.
-    /// A container on a node that does not answer is omitted only if a ready replica can take its
-    /// place, because containers keep working while their agent is stopped.
+    /// Lists the announced containers that have a description, unless a better replica can take
+    /// their place.
     static Listing of(
             ServedNetworks networks, List<Source> sources, NetworkMap map, DescriptionStore store) {
-        Map<String, Candidate> candidates = new LinkedHashMap<>();
-        Map<Long, Reach> bestReplica = new HashMap<>();
+        List<Candidate> all = candidates(networks, sources, map, store);
+        Set<String> omitted =
+                new HashSet<>(superseded(all, EncodedDescription::configurationHash, it -> it));
+        // Containers keep working while their agent is stopped, so they yield only to a replica
+        // that defines the same routes.
+        omitted.addAll(
+                superseded(
+                        all,
+                        EncodedDescription::service,
+                        it -> it == Rank.UNMONITORED ? Rank.READY : it));
+        Map<String, ListedContainer> listed = new LinkedHashMap<>();
+        List<ListedContainer> unreachable = new ArrayList<>();
+        for (Candidate each : all) {
+            if (!omitted.contains(each.container.id())) {
+                listed.put(each.container.id(), each.container);
+                if (each.rank == Rank.UNREACHABLE) {
+                    unreachable.add(each.container);
+                }
+            }
+        }
+        return new Listing(networks, listed, unreachable);
+    }
+
+    private static List<Candidate> candidates(
+            ServedNetworks networks, List<Source> sources, NetworkMap map, DescriptionStore store) {
+        Map<String, Candidate> byId = new LinkedHashMap<>();
         for (Source source : sources) {
             for (Announced each : source.containers()) {
                 EncodedDescription description = store.get(each.key());
                 List<ServedNetworks.Address> addresses = networks.addressesOf(each, map);
-                if (description == null || addresses.isEmpty() || each.readiness().isLeaving()) {
+                if (description == null || addresses.isEmpty()) {
                     continue;
                 }
                 String id = description.id();
-                while (candidates.containsKey(id)) {
+                while (byId.containsKey(id)) {
                     id = NameHash.of(each.key().node() + id, 32);
                 }
                 var container =
                         new ListedContainer(
-                                id, source.name(), description, each.readiness(), addresses);
-                candidates.put(id, new Candidate(container, source.reach()));
-                if (each.readiness() == Readiness.READY) {
-                    bestReplica.merge(
-                            description.serviceHash(),
-                            source.reach(),
-                            BinaryOperator.minBy(Reach::compareTo));
-                }
+                                id, source.name(), description, shownState(each), addresses);
+                byId.put(id, new Candidate(container, source.rank().with(each.readiness())));
             }
         }
-        Map<String, ListedContainer> listed = new LinkedHashMap<>();
-        for (Candidate each : candidates.values()) {
-            Reach best =
-                    bestReplica.getOrDefault(
-                            each.container.description().serviceHash(), each.reach);
-            if (each.reach.compareTo(best) <= 0) {
-                listed.put(each.container.id(), each.container);
-            }
+        return List.copyOf(byId.values());
+    }
+
+    /// Docker's API does not show that a container is stopping, only its health.
+    private static Readiness shownState(Announced container) {
+        if (container.readiness() != Readiness.STOPPING) {
+            return container.readiness();
         }
-        return new Listing(networks, listed);
+        return container.healthy() ? Readiness.READY : Readiness.UNHEALTHY;
+    }
+
+    /// The IDs of the containers that are not selected among those with the same key.
+    private static List<String> superseded(
+            List<Candidate> all,
+            Function<EncodedDescription, Object> key,
+            UnaryOperator<Rank> rank) {
+        List<String> ids = new ArrayList<>();
+        Function<Candidate, Replica> replica = it -> it.replica(rank.apply(it.rank));
+        for (List<Candidate> group :
+                all.stream()
+                        .collect(Collectors.groupingBy(it -> key.apply(it.container.description())))
+                        .values()) {
+            Predicate<Replica> isSelected =
+                    Selection.BEST_AND_UNREADY.among(group.stream().map(replica).toList(), null);
+            group.stream()
+                    .filter(it -> !isSelected.test(replica.apply(it)))
+                    .forEach(it -> ids.add(it.container.id()));
+        }
+        return ids;
     }
 
     /// Traefik ignores all other actions, so any change but that of health is a `start`.
@@ -98,7 +148,8 @@ record Listing(ServedNetworks networks, Map<String, ListedContainer> containers)
                                         it.description().decode().name().equals(reference)
                                                 || it.qualifiedName().equals(reference))
                         .toList();
-        if (named.stream().map(it -> it.description().serviceHash()).distinct().count() == 1) {
+        if (named.stream().map(it -> it.description().configurationHash()).distinct().count()
+                == 1) {
             return List.of(named.getFirst());
         }
         return named.isEmpty()

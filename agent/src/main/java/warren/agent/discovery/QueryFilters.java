@@ -67,7 +67,7 @@ record QueryFilters(Map<String, List<String>> values) {
     private static Predicate<ListedContainer> containerFilter(String name, List<String> wanted) {
         return switch (name) {
             case "label" -> it -> hasLabels(it.labels(it.description().decode()), wanted);
-            case "status" -> oneOf(name, wanted, STATUSES, _ -> "running");
+            case "status" -> oneOf(name, wanted, STATUSES, ListedContainer::state);
             case "health" -> oneOf(name, wanted, HEALTH, ListedContainer::health);
             case "name" -> named(wanted, it -> it.description().decode().name());
             case "network" -> it -> isOnNetwork(it, wanted);

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.json.JsonMapper;
@@ -28,13 +27,14 @@ final class DescriptionReader {
     private static final Pattern PORTS =
             Pattern.compile("([0-9]{1,5})(?:-([0-9]{1,5}))?(?:/(tcp|udp|sctp))?");
 
-    private static final String TRAEFIK_ENABLE = "traefik.enable";
+    static final String TRAEFIK_ENABLE = "traefik.enable";
 
     private final JsonParser json;
     private final Predicate<String> isShared;
     private final SortedMap<String, String> labels = new TreeMap<>();
     private final SortedMap<String, String> variables = new TreeMap<>();
     private final Set<Description.Port> ports = new LinkedHashSet<>();
+    private final WithheldSettings withheld = new WithheldSettings();
     private String id = "";
     private String name = "";
     private String image = "";
@@ -49,15 +49,13 @@ final class DescriptionReader {
         this.isShared = share.matcher();
     }
 
-    /// Null if the description exceeds [Description#MAX_BYTES].
-    static @Nullable EncodedDescription read(InputStream inspect, ShareLabel share)
-            throws IOException {
+    static DescriptionState read(InputStream inspect, ShareLabel share) throws IOException {
         try (JsonParser json = JsonMapper.shared().createParser(inspect)) {
             return new DescriptionReader(json, share).describe(share);
         }
     }
 
-    private @Nullable EncodedDescription describe(ShareLabel share) throws IOException {
+    private DescriptionState describe(ShareLabel share) throws IOException {
         for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
             String path = json.streamReadContext().pathAsPointer().toString();
             if (token == JsonToken.VALUE_STRING) {
@@ -67,24 +65,27 @@ final class DescriptionReader {
                 addPorts(json.currentName());
             }
             if (size > Description.MAX_BYTES) {
-                return null;
+                return DescriptionState.read(null);
             }
         }
         if (!id.matches("[0-9a-f]{64}")) {
             throw new IOException("the container has no valid ID");
         }
-        return EncodedDescription.of(
+        var description =
                 new Description(
-                                id,
-                                checked,
-                                name,
-                                image,
-                                share,
-                                List.copyOf(ports),
-                                labels,
-                                List.copyOf(variables.values()),
-                                created)
-                        .encode());
+                        id,
+                        checked,
+                        name,
+                        image,
+                        share,
+                        List.copyOf(ports),
+                        labels,
+                        List.copyOf(variables.values()),
+                        created);
+        List<String> needed = withheld.neededBy(description);
+        return needed.isEmpty()
+                ? DescriptionState.read(EncodedDescription.of(description.encode()))
+                : new DescriptionState(true, null, needed);
     }
 
     private void readValue(String path) {
@@ -108,11 +109,13 @@ final class DescriptionReader {
             String value = BoundedText.read(json);
             labels.put(label, value);
             size += label.length() + value.length();
-        } else if (label.equals(TRAEFIK_ENABLE)
-                && !BoundedText.read(json).matches("(?i)true|t|1")) {
-            // Otherwise a prefix such as `traefik.http` would publish a container that has opted
-            // out.
-            labels.put(label, "false");
+            return;
+        }
+        withheld.addLabel(label);
+        // Otherwise a prefix such as `traefik.http` would publish a container that has opted out.
+        if (label.equalsIgnoreCase(TRAEFIK_ENABLE)
+                && !BoundedText.read(json).matches("true|True|TRUE|t|T|1")) {
+            labels.put(TRAEFIK_ENABLE, "false");
         }
     }
 
@@ -121,6 +124,8 @@ final class DescriptionReader {
         if (isShared.test(variable)) {
             variables.put(variable.split("=", 2)[0], variable);
             size += variable.length();
+        } else {
+            withheld.addVariable(variable);
         }
     }
 

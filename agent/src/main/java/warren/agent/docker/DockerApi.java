@@ -5,9 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import warren.agent.share.EncodedDescription;
 import warren.agent.share.ShareLabel;
 
 /// The Docker Engine API. Thread-safe. Calls block, up to a timeout.
@@ -42,9 +40,7 @@ interface DockerApi {
     Response request(String method, String path, String body) throws IOException;
 
     /// Inspects a shared container.
-    ///
-    /// @return null if the description is too large
-    @Nullable EncodedDescription describe(String id, ShareLabel share) throws IOException;
+    DescriptionState describe(String id, ShareLabel share) throws IOException;
 
     default Response get(String path) throws IOException {
         return request("GET", path, "");

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,7 +19,6 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.problem.Refusal;
-import warren.agent.share.EncodedDescription;
 import warren.agent.share.ShareLabel;
 import warren.control.RefusedException;
 import warren.control.http.UnixHttp;
@@ -84,11 +82,12 @@ final class DockerClient implements DockerApi {
     }
 
     @Override
-    public @Nullable EncodedDescription describe(String id, ShareLabel share) throws IOException {
-        ResponseReader<Optional<EncodedDescription>> reader =
-                response ->
-                        Optional.ofNullable(DescriptionReader.read(successful(response), share));
-        return exchange("GET", "/containers/" + id + "/json", "", reader).orElse(null);
+    public DescriptionState describe(String id, ShareLabel share) throws IOException {
+        return exchange(
+                "GET",
+                "/containers/" + id + "/json",
+                "",
+                response -> DescriptionReader.read(successful(response), share));
     }
 
     private static InputStream successful(UnixHttp.Response response) throws IOException {

@@ -232,8 +232,7 @@ final class DockerInventory {
     /// them. If it fails, the container is returned as it is, so that its names are published.
     private DockerContainer describe(String id, DockerContainer container) {
         try {
-            return container.with(
-                    DescriptionState.read(docker.describe(id, container.labels().share())));
+            return container.with(docker.describe(id, container.labels().share()));
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,

@@ -90,6 +90,20 @@ final class LabelProblems {
                     .fix("shorten the shared labels and variables")
                     .fix("move settings into the proxy's own configuration");
         }
+        List<String> missing = container.description().missing();
+        if (!missing.isEmpty()) {
+            return ProblemCode.SHARE_INCOMPLETE
+                    .of(subject + " is not shared")
+                    .because("warren.share does not select " + brief(missing))
+                    .because(
+                            "without that, a proxy could serve a more open route than on Docker's own socket")
+                    .fix(
+                            "if a label's first word has capitals, write `traefik` in lower case, and recreate "
+                                    + container.name())
+                    .fix(
+                            "add those names or their prefix to warren.share, and recreate "
+                                    + container.name());
+        }
         ShareLabel share = container.labels().share();
         EncodedDescription description = container.description().encoded();
         if (description != null && sharesNothing(description.decode(), share)) {

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Readiness;
 import warren.agent.map.NetworkMap;
-import warren.agent.names.Selection.Rank;
-import warren.agent.names.Selection.Replica;
+import warren.agent.replica.Rank;
+import warren.agent.replica.Replica;
+import warren.agent.replica.Selection;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
@@ -160,8 +161,9 @@ final class NameTable {
             }
             boolean isNode = isNode(entry, name);
             if (withNodes || !isNode) {
-                Readiness state = entry.node.unready.get(entry.address);
-                Rank rank = rank(entry, isNode, state);
+                Readiness state = entry.node.unready.getOrDefault(entry.address, Readiness.READY);
+                Rank node = Rank.on(map, entry.node.id);
+                Rank rank = isNode ? node.atBest(Rank.NODE) : node.with(state);
                 replicas.add(
                         new Replica(
                                 entry.address, rank, state == Readiness.STARTING, isLocal(entry)));
@@ -187,20 +189,6 @@ final class NameTable {
         String node = isLocal(entry) ? map.own().name() : map.name(entry.node.id);
         return NamedAddress.ofTitle(node).equals(name)
                 && entry.node.namesOf(entry.address).size() == 1;
-    }
-
-    /// @param state null if the container is ready
-    private Rank rank(Entry entry, boolean isNode, @Nullable Readiness state) {
-        if (!map.carriesTraffic(entry.node.id)) {
-            return Rank.UNREACHABLE;
-        }
-        if (isNode) {
-            return Rank.NODE;
-        }
-        if (state != null) {
-            return state.isLeaving() ? Rank.LEAVING : Rank.UNREADY;
-        }
-        return map.agentAnswers(entry.node.id) ? Rank.READY : Rank.UNMONITORED;
     }
 
     private boolean counts(Entry entry, Predicate<ContainerNetwork> networks) {

@@ -2,6 +2,8 @@
 package warren.agent.names;
 
 import java.util.List;
+import warren.agent.replica.Replica;
+import warren.agent.replica.Selection;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
@@ -23,7 +25,7 @@ public final class NameView {
 
     /// The replicas that a DNS response would contain now.
     public List<IpAddress> answer(String name) {
-        return Zone.containers(NamedAddress.ofTitle(name), table, scope, Selection.BEST);
+        return Zone.containers(NamedAddress.ofTitle(name), table, scope, Selection.BEST_AND_PEERS);
     }
 
     /// The containers and devices with this name on all networks, even hidden networks.
@@ -40,7 +42,7 @@ public final class NameView {
     public List<IpAddress> nodes(String name) {
         List<IpAddress> containers = everywhere(name);
         return table.replicas(NamedAddress.ofTitle(name), ContainerNetwork::isCommon, true).stream()
-                .map(Selection.Replica::address)
+                .map(Replica::address)
                 .filter(it -> !containers.contains(it))
                 .toList();
     }

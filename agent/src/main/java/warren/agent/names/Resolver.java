@@ -15,6 +15,7 @@ import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsHeader;
 import warren.agent.dns.DnsQuery;
 import warren.agent.dns.Upstream;
+import warren.agent.replica.Selection;
 import warren.net.IpAddress;
 
 /// Answers a query from the [Zone] or forwards it. It delays a negative response while the name may
@@ -61,7 +62,11 @@ record Resolver(Zone zone, Directory directory, Duration maxDelay) implements Dn
             return CompletableFuture.completedFuture(response);
         }
         CompletableFuture<?>[] admissions =
-                Zone.containers(query.name(), table, directory.scope(client), Selection.BEST)
+                Zone.containers(
+                                query.name(),
+                                table,
+                                directory.scope(client),
+                                Selection.BEST_AND_PEERS)
                         .stream()
                         .filter(table::hasRule)
                         .map(it -> directory.admission(client, it))

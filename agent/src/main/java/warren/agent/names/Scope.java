@@ -11,6 +11,7 @@ import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.device.Device;
 import warren.agent.dns.DnsQuery;
+import warren.agent.replica.Selection;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;

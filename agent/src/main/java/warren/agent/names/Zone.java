@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.Ipv6Answers;
 import warren.agent.dns.DnsHeader;
 import warren.agent.dns.DnsQuery;
+import warren.agent.replica.Selection;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
@@ -63,7 +64,7 @@ final class Zone {
     /// @param local the name without `.warren.internal`
     private byte @Nullable [] lookUpFull(
             DnsQuery query, String local, NameTable table, Scope scope) {
-        List<IpAddress> found = scope.find(table, local, true, Selection.BEST);
+        List<IpAddress> found = scope.find(table, local, true, Selection.BEST_AND_PEERS);
         if (!found.isEmpty()) {
             return respond(query, found, ipv6 != Ipv6Answers.OFF && scope.hasIpv6());
         }
@@ -120,7 +121,7 @@ final class Zone {
                 || scope.isEngineName(name)) {
             return null;
         }
-        List<IpAddress> found = scope.find(table, name, !dotted, Selection.BEST);
+        List<IpAddress> found = scope.find(table, name, !dotted, Selection.BEST_AND_PEERS);
         return found.isEmpty()
                 ? null
                 : respond(query, found, ipv6 == Ipv6Answers.ON && scope.hasIpv6());

@@ -6,10 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.replica.ServiceId;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
@@ -45,6 +47,12 @@ public record Description(
     private static final int ID_BYTES = 32;
     private static final int CHECKED = 1;
     private static final int HAS_CREATED = 2;
+
+    /// Stands for the label `com.docker.compose.oneoff=False`. Version 0.2.0 did not share that
+    /// label,
+    /// and takes containers for replicas only if their labels are equal.
+    private static final int NOT_ONE_OFF = 4;
+
     private static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
 
     /// An exposed port.
@@ -79,7 +87,10 @@ public record Description(
     }
 
     private byte[] encode(boolean withCreated) {
-        int flags = (checked ? CHECKED : 0) | (withCreated ? HAS_CREATED : 0);
+        int flags =
+                (checked ? CHECKED : 0)
+                        | (withCreated ? HAS_CREATED : 0)
+                        | (hasOneOffFlag() ? NOT_ONE_OFF : 0);
         WireWriter out = new WireWriter().put(HexFormat.of().parseHex(id)).u8(flags);
         Stream.of(name, image, share.text()).forEach(it -> write(out, it));
         out.varint(ports.size());
@@ -91,18 +102,35 @@ public record Description(
         return out.toBytes();
     }
 
-    /// What the replicas of one service have in common: the labels, the variables, and the image
+    private boolean hasOneOffFlag() {
+        return Objects.equals(labels.get(ShareLabel.COMPOSE_ONE_OFF), "False")
+                && !share.matcher().test(ShareLabel.COMPOSE_ONE_OFF);
+    }
+
+    ServiceId service() {
+        boolean isOneOff = Objects.equals(labels.get(ShareLabel.COMPOSE_ONE_OFF), "True");
+        return ServiceId.of(
+                labels.getOrDefault(ShareLabel.COMPOSE_PROJECT, ""),
+                isOneOff ? "" : labels.getOrDefault(ShareLabel.COMPOSE_SERVICE, ""),
+                name);
+    }
+
+    /// What makes containers interchangeable for a proxy: the labels, the variables, and the image
     /// without its registry and tag. Different services may share the same single label, as for
     /// Prometheus.
-    byte[] encodeService() {
+    byte[] encodeConfiguration() {
         WireWriter out = new WireWriter();
         write(out, image.substring(image.lastIndexOf('/') + 1).split("[:@]", 2)[0]);
         return out.put(encodeSettings()).toBytes();
     }
 
     private byte[] encodeSettings() {
-        WireWriter out = new WireWriter().varint(labels.size());
-        labels.forEach(
+        SortedMap<String, String> written = new TreeMap<>(labels);
+        if (hasOneOffFlag()) {
+            written.remove(ShareLabel.COMPOSE_ONE_OFF);
+        }
+        WireWriter out = new WireWriter().varint(written.size());
+        written.forEach(
                 (label, value) -> {
                     write(out, label);
                     write(out, value);
@@ -137,6 +165,9 @@ public record Description(
         SortedMap<String, String> labels = new TreeMap<>();
         for (int left = length(in); left > 0; left--) {
             labels.put(text(in), text(in));
+        }
+        if ((flags & NOT_ONE_OFF) != 0) {
+            labels.put(ShareLabel.COMPOSE_ONE_OFF, "False");
         }
         List<String> variables = new ArrayList<>();
         for (int left = length(in); left > 0; left--) {

@@ -6,20 +6,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
+import warren.agent.replica.ServiceId;
 import warren.control.text.NameHash;
 
 /// A valid [Description] as bytes, which need far less memory than its strings. Immutable.
 public final class EncodedDescription {
     private final byte[] bytes;
     private final int hash;
-    private final long serviceHash;
+    private final long configurationHash;
+    private final ServiceId service;
     private final String id;
     private final boolean checked;
 
     private EncodedDescription(byte[] bytes, Description description) {
         this.bytes = bytes;
         this.hash = sha256(bytes).getInt();
-        this.serviceHash = sha256(description.encodeService()).getLong();
+        this.configurationHash = sha256(description.encodeConfiguration()).getLong();
+        this.service = description.service();
         this.id = description.id();
         this.checked = description.checked();
     }
@@ -53,9 +56,13 @@ public final class EncodedDescription {
         return hash;
     }
 
-    /// Equal for the replicas of one service: see [Description#encodeService].
-    public long serviceHash() {
-        return serviceHash;
+    public ServiceId service() {
+        return service;
+    }
+
+    /// Equal for interchangeable containers: see [Description#encodeConfiguration].
+    public long configurationHash() {
+        return configurationHash;
     }
 
     public String id() {

@@ -13,8 +13,16 @@ public record ShareLabel(String text) {
 
     public static final String COMPOSE_SERVICE = "com.docker.compose.service";
 
-    /// Traefik derives the name of a service from these labels, so they are always shared.
-    public static final Set<String> COMPOSE = Set.of("com.docker.compose.project", COMPOSE_SERVICE);
+    public static final String COMPOSE_PROJECT = "com.docker.compose.project";
+
+    /// `True` for a container of `docker compose run`, and `False` for a replica.
+    public static final String COMPOSE_ONE_OFF = "com.docker.compose.oneoff";
+
+    /// These labels are always shared. Traefik derives the name of a service from the first two,
+    /// and
+    /// users exclude jobs by the third.
+    public static final Set<String> COMPOSE =
+            Set.of(COMPOSE_PROJECT, COMPOSE_SERVICE, COMPOSE_ONE_OFF);
 
     /// Empty if the container is not shared. `off` overrides a label that the image sets.
     public List<String> prefixes() {

@@ -88,7 +88,7 @@ class DiscoveryApiTest {
     private static Listing listing(ListedContainer... containers) {
         Map<String, ListedContainer> byId = new LinkedHashMap<>();
         Stream.of(containers).forEach(it -> byId.put(it.id(), it));
-        return new Listing(NETWORKS, byId);
+        return new Listing(NETWORKS, byId, List.of());
     }
 
     @BeforeEach
@@ -96,7 +96,7 @@ class DiscoveryApiTest {
         socket = run.resolve("discovery/docker.sock");
         server =
                 new DiscoveryServer(
-                        run,
+                        run.resolve("discovery"),
                         new DockerRoutes(() -> listing, subscribers, InstantSource.system()),
                         Duration.ZERO);
         assertNull(server.listen());
@@ -285,7 +285,7 @@ class DiscoveryApiTest {
         server.close();
         server =
                 new DiscoveryServer(
-                        socket.getParent().getParent(),
+                        socket.getParent().getParent().resolve("discovery"),
                         new DockerRoutes(() -> listing, subscribers, InstantSource.system()),
                         Duration.ofHours(1));
         assertNull(server.listen());

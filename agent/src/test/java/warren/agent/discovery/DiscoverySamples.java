@@ -4,6 +4,8 @@ package warren.agent.discovery;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import warren.agent.container.Readiness;
 import warren.control.api.Diagnosis;
 
 /// Examples of the problems that this package reports.
@@ -15,6 +17,8 @@ public final class DiscoverySamples {
         return List.of(
                 DiscoveryServer.socketIsDirectory(socket),
                 DiscoveryServer.cannotListen(socket, new IOException("Read-only file system")),
+                DiscoveryLoop.stale(
+                        List.of(DiscoveryApiTest.container(2, "web", Readiness.READY, Map.of()))),
                 DiscoveryLoop.incomplete(List.of("host-b"), false),
                 DiscoveryLoop.incomplete(List.of("host-b"), true));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.api.Diagnosis;
@@ -31,16 +32,13 @@ class DiscoveryAdviceTest {
         "container:db, docker network connect front db, front proxy"
     })
     void aProxyOutsideAServedNetwork(String mode, String right, String wrong) {
-        assertAdvice(
-                DockerSamples.mount(DiscoveryMount.DIRECTORY, mode, "warren", "front"),
-                right,
-                wrong);
+        assertAdvice(DockerSamples.mount("", mode, "warren", "front"), right, wrong);
     }
 
     @ParameterizedTest
     @CsvSource({"host, warren", "none, front", "bridge, missing"})
     void aProxyThatNeedsNoChange(String mode, String served) {
-        assertNull(DockerSamples.mount(DiscoveryMount.DIRECTORY, mode, served));
+        assertNull(DockerSamples.mount("", mode, served));
     }
 
     @ParameterizedTest
@@ -62,5 +60,26 @@ class DiscoveryAdviceTest {
         String line = problem.line();
         assertTrue(line.contains(right), line);
         assertFalse(Pattern.compile(wrong).matcher(line).find(), line);
+    }
+
+    @Test
+    void aProxyOnOneNetworksSocketNeedsOnlyThatNetwork() {
+        assertAdvice(
+                DockerSamples.mount("", "host", "warren", "front"),
+                "mount /run/warren/discovery-warren",
+                "network connect");
+        assertNull(DockerSamples.mount("-warren", "host", "warren", "front"));
+        assertAdvice(
+                DockerSamples.mount("-front", "bridge", "warren", "front"),
+                "connect front proxy",
+                "connect warren");
+        assertAdvice(
+                DockerSamples.mount("-back", "bridge", "front"),
+                "add back to `discovery`",
+                "connect");
+        assertAdvice(
+                DockerSamples.mount("-front/docker.sock", "bridge", "front"),
+                "directory /run/warren/discovery-front",
+                "connect");
     }
 }

@@ -60,13 +60,20 @@ public final class DockerSamples {
         Stream.of(
                         container("web", "warren", "warren.shared"),
                         shared.with(DescriptionState.read(null)),
+                        shared.with(
+                                new DescriptionState(
+                                        true,
+                                        null,
+                                        List.of("Traefik.http.routers.web.middlewares"))),
                         shared.with(DescriptionState.read(EncodedDescription.of(empty.encode()))))
                 .flatMap(it -> LabelProblems.of(place(it), true, "host-a"))
                 .forEach(all::add);
-        all.add(mount(DiscoveryMount.SOCKET, "bridge", "front"));
-        all.add(mount(DiscoveryMount.DIRECTORY, "bridge"));
+        all.add(mount("/docker.sock", "bridge", "front"));
+        all.add(mount("", "bridge"));
+        all.add(mount("-back", "bridge", "front"));
+        all.add(mount("", "host", "warren", "front"));
         Stream.of("host", "bridge", "container:db")
-                .forEach(mode -> all.add(mount(DiscoveryMount.DIRECTORY, mode, "front")));
+                .forEach(mode -> all.add(mount("", mode, "front")));
         Stream.of("Front", "blue", "green", "shop_default", "missing")
                 .forEach(name -> all.add(unknownNetwork(name)));
         return all;
@@ -80,8 +87,14 @@ public final class DockerSamples {
     }
 
     /// The problem of the container `proxy`, which has this network mode.
-    static @Nullable Diagnosis mount(DiscoveryMount mount, String mode, String... served) {
-        return mount.problem(place(container("proxy", mode, "warren.share")), setting(served));
+    ///
+    /// @param suffix what follows `/run/warren/discovery` in the mounted path
+    static @Nullable Diagnosis mount(String suffix, String mode, String... served) {
+        var mounts =
+                JsonMapper.shared()
+                        .readTree("[{\"Source\":\"" + DiscoveryMount.PATH + suffix + "\"}]");
+        return DiscoveryMount.parse(mounts)
+                .problem(place(container("proxy", mode, "warren.share")), setting(served));
     }
 
     /// The cluster has `front`, and Docker has a bridge and manually created networks.

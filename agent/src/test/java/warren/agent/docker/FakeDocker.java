@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import tools.jackson.databind.JsonNode;
-import warren.agent.share.EncodedDescription;
 import warren.agent.share.ShareLabel;
 
 /// A Docker API with canned responses and an event stream that the test feeds.
@@ -73,7 +72,7 @@ final class FakeDocker implements DockerApi {
     }
 
     @Override
-    public EncodedDescription describe(String id, ShareLabel share) throws IOException {
+    public DescriptionState describe(String id, ShareLabel share) throws IOException {
         if (describeFails) {
             throw new IOException("timed out");
         }

@@ -20,6 +20,7 @@ import warren.agent.container.Availability;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
 import warren.agent.problem.ProblemCode;
+import warren.agent.replica.ServiceId;
 import warren.agent.share.Description;
 import warren.agent.share.EncodedDescription;
 import warren.control.api.Diagnosis;
@@ -314,5 +315,53 @@ class SharedInventoryTest {
         DockerShares shares = inventory.shares(Set.of());
         assertEquals(List.of(), shares.descriptions());
         assertTrue(ProblemCode.SHARE_IGNORED.isIn(shares.problems("a")));
+    }
+
+    /// `R.` stands for `traefik.http.routers.`.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            traefik                | R.a.rule Traefik.http.routers.a.middlewares     |                         | 0
+            traefik                | R.a.rule TRAEFIK.docker.network                 |                         | 0
+            R.a.rule               | R.a.rule R.A.middlewares                        |                         | 0
+            traefik.http.services  | R.a.rule traefik.http.services.a.port           |                         | 0
+            R.                     | R.a.rule traefik.http.services.a.port           |                         | 0
+            R.a.                   | R.a.rule R.b.rule traefik.http.middlewares.m.x  |                         | 1
+            traefik.http           | R.a.rule traefik.docker.network                 |                         | 1
+            prometheus             | prometheus.path R.a.rule                        |                         | 1
+            VIRTUAL_               | a                                               | NETWORK_ACCESS=internal | 0
+            VIRTUAL_HOST           | a                                               | VIRTUAL_PATH=/secret    | 0
+            VIRTUAL_               | a                                               | NETWORK_ACCESS=external | 1
+            VIRTUAL_,NETWORK_      | a                                               | NETWORK_ACCESS=internal | 1
+            a                      | a                                               | NETWORK_ACCESS=internal | 1
+            """)
+    void aContainerIsWithheldWithASettingThatRestrictsItsRoute(
+            String share, String labels, String variable, int shared) {
+        String json =
+                "'Env':['VIRTUAL_HOST=a','%s'],'Labels':{'warren.share':'%s','%s':'secret'}"
+                        .formatted(variable, share, labels.replace(" ", "':'secret','"));
+        start(APP, "", json.replace("R.", "traefik.http.routers."));
+        assertEquals(shared, sharedIds().size());
+        assertEquals(shared == 0, ProblemCode.SHARE_INCOMPLETE.isIn(shares().problems("a")));
+        assertFalse(shares().problems("a").toString().contains("secret"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"True, '', app", "False, shop, web"})
+    void theOneOffLabelIsAlwaysShared(String value, String project, String service) {
+        start(
+                APP,
+                "",
+                "'Labels':{'warren.share':'warren','com.docker.compose.project':'shop','com.docker.compose.service':'web','com.docker.compose.oneoff':'"
+                        + value
+                        + "'}");
+        EncodedDescription description = shares().descriptions().getFirst();
+        assertEquals(value, description.decode().labels().get("com.docker.compose.oneoff"));
+        assertEquals(new ServiceId(project, service), description.service());
+        assertFalse(
+                new String(description.toBytes(), UTF_8).contains("False"),
+                "older nodes compare all labels");
     }
 }

@@ -30,6 +30,7 @@ import warren.agent.dns.DnsHeader;
 import warren.agent.dns.DnsQuery;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.TestMaps;
+import warren.agent.replica.Selection;
 import warren.agent.store.SavedNode;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Claim;
@@ -363,7 +364,11 @@ class ResolverTest implements Resolver.Directory {
     void aSuffixStandsForTheSameContainers() {
         assertEquals(
                 List.of(IpAddress.parse("10.100.1.3")),
-                Zone.containers("db.nearest.warren.internal", table(), Scope.HOST, Selection.BEST));
+                Zone.containers(
+                        "db.nearest.warren.internal",
+                        table(),
+                        Scope.HOST,
+                        Selection.BEST_AND_PEERS));
     }
 
     @ParameterizedTest

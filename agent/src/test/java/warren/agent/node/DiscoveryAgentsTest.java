@@ -65,6 +65,7 @@ class DiscoveryAgentsTest {
     @TempDir(factory = Agents.InMemory.class)
     Path directory;
 
+    private String socket = "discovery";
     private Agents.Agent proxy;
     private Agents.Agent b;
     private Agents.Agent c;
@@ -121,7 +122,7 @@ class DiscoveryAgentsTest {
 
     private UnixHttp connect() throws IOException {
         return new UnixHttp(
-                proxy.runDirectory().resolve("discovery/docker.sock"), Duration.ofMinutes(1));
+                proxy.runDirectory().resolve(socket).resolve("docker.sock"), Duration.ofMinutes(1));
     }
 
     /// The sorted names in the API; null while it refuses connections.
@@ -154,7 +155,7 @@ class DiscoveryAgentsTest {
     void eachStateReachesTheOtherNodes() throws IOException {
         for (Readiness state : Readiness.values()) {
             share(b, Descriptions.of(1, "one", WEB), state);
-            assertEquals(state.isLeaving() ? "" : "one", listed());
+            assertEquals("one", listed());
             for (Agents.Agent node : List.of(b, c)) {
                 ContainerDetail row = node.daemon().call(Routes.CONTAINERS).getLast();
                 assertEquals(state.label(), row.readiness());
@@ -378,5 +379,73 @@ class DiscoveryAgentsTest {
         proxy.configure("discovery = off");
         assertNull(listed());
         assertFalse(Files.exists(proxy.file(NodeFiles.DESCRIPTIONS)));
+    }
+
+    private static EncodedDescription composed(int number, String name, String project) {
+        return Descriptions.of(
+                number,
+                name,
+                Map.of(
+                        "com.docker.compose.project",
+                        project,
+                        "com.docker.compose.service",
+                        "app",
+                        "traefik.router" + number,
+                        "x"));
+    }
+
+    @Test
+    void aReplacementWithOtherLabelsSupersedesADeadNodesContainer() throws IOException {
+        share(b, composed(1, "old", "shop"), Readiness.READY);
+        share(c, composed(2, "blog", "blog"), Readiness.READY);
+        b.powerOff();
+        pass(20);
+        assertEquals("blog old", listed());
+        assertTrue(
+                proxy.diagnoses().stream()
+                        .filter(ProblemCode.DISCOVERY_STALE::matches)
+                        .anyMatch(it -> it.line().contains("old@b")));
+        share(c, composed(3, "new", "shop"), Readiness.READY);
+        assertEquals("new", listed());
+        assertFalse(reports(ProblemCode.DISCOVERY_STALE));
+    }
+
+    @Test
+    void aStoppingContainerStaysUntilAReplicaIsReady() throws IOException {
+        share(b, Descriptions.of(1, "web", Map.of("traefik.old", "x")), Readiness.STOPPING);
+        share(c, Descriptions.of(2, "web", Map.of("traefik.new", "x")), Readiness.STARTING);
+        assertEquals("web web", listed());
+        try (UnixHttp http = connect()) {
+            assertEquals(
+                    "healthy",
+                    JsonMapper.shared()
+                            .readTree(
+                                    http.send("GET", "/containers/web@b/json", new byte[0]).body())
+                            .at("/State/Health/Status")
+                            .stringValue());
+        }
+        share(c, Descriptions.of(2, "web", Map.of("traefik.new", "x")), Readiness.READY);
+        assertEquals("web", listed());
+    }
+
+    @Test
+    void aStoppedAgentCostsNoRouteThatOnlyItsContainerDefines() throws IOException {
+        share(b, composed(1, "one", "shop"), Readiness.READY);
+        share(c, composed(2, "two", "shop"), Readiness.READY);
+        b.kill();
+        pass(60);
+        assertEquals("one two", listed());
+    }
+
+    @Test
+    void eachNetworkHasItsOwnSocket() throws IOException {
+        proxy.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("front", null, false));
+        proxy.configure("discovery = warren, front");
+        pass(10);
+        share(b, Descriptions.of(1, "one", WEB), Readiness.READY);
+        socket = "discovery-warren";
+        assertEquals("one", listed());
+        socket = "discovery-front";
+        assertEquals("", listed());
     }
 }
