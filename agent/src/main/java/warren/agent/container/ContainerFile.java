@@ -78,6 +78,14 @@ public record ContainerFile(StateDirectory directory) {
         names.aliases().forEach(tree.putArray("aliases")::add);
         names.links().forEach(tree.putObject("links")::put);
         names.engineNames().forEach(tree.putArray("engineNames")::add);
+        ComposeProject project = names.project();
+        if (!project.equals(ComposeProject.NONE)) {
+            ObjectNode compose =
+                    tree.putObject("compose")
+                            .put("project", project.name())
+                            .put("service", project.service());
+            project.neighbours().forEach(compose.putArray("neighbours")::add);
+        }
     }
 
     private static ContainerNames names(JsonNode tree, String name) {
@@ -89,7 +97,11 @@ public record ContainerFile(StateDirectory directory) {
                 tree.path("network").stringValue(""),
                 availability(tree),
                 links,
-                Set.copyOf(strings(tree.path("engineNames"))));
+                Set.copyOf(strings(tree.path("engineNames"))),
+                new ComposeProject(
+                        tree.at("/compose/project").stringValue(""),
+                        tree.at("/compose/service").stringValue(""),
+                        Set.copyOf(strings(tree.at("/compose/neighbours")))));
     }
 
     private static void write(Availability availability, ObjectNode tree) {

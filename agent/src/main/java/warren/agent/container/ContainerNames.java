@@ -19,11 +19,23 @@ public record ContainerNames(
         String network,
         Availability availability,
         Map<String, String> links,
-        Set<String> engineNames) {
+        Set<String> engineNames,
+        ComposeProject project) {
     public ContainerNames {
         aliases = List.copyOf(aliases);
         links = Map.copyOf(links);
         engineNames = Set.copyOf(engineNames);
+    }
+
+    /// For a container outside Compose.
+    public ContainerNames(
+            String title,
+            List<String> aliases,
+            String network,
+            Availability availability,
+            Map<String, String> links,
+            Set<String> engineNames) {
+        this(title, aliases, network, availability, links, engineNames, ComposeProject.NONE);
     }
 
     public static ContainerNames of(String title) {

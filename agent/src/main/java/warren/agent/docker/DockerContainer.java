@@ -16,6 +16,7 @@ import warren.agent.dns.ResolverFiles;
 /// rules.
 ///
 /// @param networkMode `container:ID` for a sidecar, which uses that container's network namespace
+/// @param networks the names of its networks. Unlike the endpoints, they remain while it is stopped
 record DockerContainer(
         String name,
         DockerState state,
@@ -25,7 +26,8 @@ record DockerContainer(
         DiscoveryMount mount,
         String networkMode,
         ResolverFiles resolverFiles,
-        List<Endpoint> endpoints) {
+        List<Endpoint> endpoints,
+        Set<String> networks) {
     /// Docker registers no names on these networks.
     private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
 
@@ -81,7 +83,8 @@ record DockerContainer(
                 new ResolverFiles(
                         inspect.path("HostsPath").stringValue(""),
                         inspect.path("ResolvConfPath").stringValue("")),
-                endpoints);
+                endpoints,
+                Set.copyOf(inspect.at("/NetworkSettings/Networks").propertyNames()));
     }
 
     private static RuleSource ruleSource(JsonNode inspect, JsonNode endpoint) {
@@ -160,7 +163,16 @@ record DockerContainer(
 
     DockerContainer with(DescriptionState next) {
         return new DockerContainer(
-                name, state, stop, labels, next, mount, networkMode, resolverFiles, endpoints);
+                name,
+                state,
+                stop,
+                labels,
+                next,
+                mount,
+                networkMode,
+                resolverFiles,
+                endpoints,
+                networks);
     }
 
     DockerContainer without(String networkId) {
@@ -173,6 +185,7 @@ record DockerContainer(
                 mount,
                 networkMode,
                 resolverFiles,
-                endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList());
+                endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList(),
+                networks);
     }
 }

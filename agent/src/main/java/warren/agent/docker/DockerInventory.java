@@ -20,7 +20,8 @@ import warren.agent.container.ContainerNames;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
 
-/// The running containers, kept current from events. Confined to the Docker loop.
+/// The running containers and those of Compose services, kept current from events. Confined to the
+/// Docker loop.
 ///
 /// An inspection blocks while the container is starting, so each inspection has its own thread.
 final class DockerInventory {
@@ -89,7 +90,7 @@ final class DockerInventory {
             stale.add(id);
         }
         switch (event.action()) {
-            case "connect", "rename" -> inspect(id);
+            case "create", "connect", "rename" -> inspect(id);
             case "start" -> {
                 signals.forget(id);
                 inspect(id);

@@ -3,6 +3,7 @@ package warren.agent.docker;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.container.Availability;
+import warren.agent.container.ComposeProject;
 import warren.agent.container.ContainerNames;
 import warren.agent.docker.DockerContainer.Endpoint;
 
@@ -25,10 +27,18 @@ final class DockerNames {
     /// The members of each non-Warren network, by network name.
     private final Map<String, List<Member>> members = new HashMap<>();
 
+    /// The containers of each Compose project's services, including stopped ones.
+    private final Map<String, List<DockerContainer>> projects = new HashMap<>();
+
     /// @param warrenKeys the keys of the endpoints that are on Warren networks
     DockerNames(Collection<DockerContainer> containers, Set<String> warrenKeys) {
         this.warrenKeys = warrenKeys;
         for (DockerContainer container : containers) {
+            if (!container.labels().project().isEmpty()
+                    && !container.labels().service().isEmpty()) {
+                projects.computeIfAbsent(container.labels().project(), _ -> new ArrayList<>())
+                        .add(container);
+            }
             for (Endpoint endpoint : container.endpoints()) {
                 if (!isWarren(endpoint)) {
                     members.computeIfAbsent(endpoint.network(), _ -> new ArrayList<>())
@@ -52,10 +62,30 @@ final class DockerNames {
                                 endpoint.network(),
                                 availabilityByKey.apply(endpoint.key()),
                                 endpoint.links(),
-                                engineNames(container)));
+                                engineNames(container),
+                                project(container)));
             }
         }
         return names;
+    }
+
+    private ComposeProject project(DockerContainer client) {
+        DockerLabels labels = client.labels();
+        if (labels.project().isEmpty()) {
+            return ComposeProject.NONE;
+        }
+        List<String> bridges =
+                client.endpoints().stream()
+                        .filter(it -> !isWarren(it))
+                        .map(Endpoint::network)
+                        .toList();
+        return new ComposeProject(
+                labels.project().toLowerCase(Locale.ROOT),
+                labels.service().toLowerCase(Locale.ROOT),
+                projects.getOrDefault(labels.project(), List.of()).stream()
+                        .filter(it -> !Collections.disjoint(it.networks(), bridges))
+                        .map(it -> it.labels().service().toLowerCase(Locale.ROOT))
+                        .collect(Collectors.toSet()));
     }
 
     /// The names that a client must look up in Docker's resolver. Omits names of the form

@@ -170,11 +170,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     }
 
     private void apply(DockerEvent event) {
-        if (event.action().equals("create")) {
-            networksDue |= event.container().isEmpty();
-        } else if (!event.container().isEmpty()) {
+        if (!event.container().isEmpty()) {
             inventory.apply(event);
-        } else if (event.action().equals("destroy")) {
+        } else if (event.action().equals("create") || event.action().equals("destroy")) {
             networksDue = true;
         }
     }
@@ -236,9 +234,11 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         recovery.run(listed, nowNanos);
     }
 
-    /// Sidecars, and containers on the host's network or the default bridge, have no endpoint.
+    /// Sidecars, and containers on the host's network or the default bridge, have no endpoint. A
+    /// stopped Compose service still reserves its name within its project.
     private static boolean isRelevant(JsonNode listed) {
         return listed.path("State").stringValue("").matches("running|paused")
+                || !DockerLabels.parse(listed.path("Labels")).service().isEmpty()
                 || !DockerContainer.parse(listed).endpoints().isEmpty();
     }
 

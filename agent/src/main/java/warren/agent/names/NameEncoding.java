@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -69,6 +70,8 @@ final class NameEncoding {
         if (names.contains(title) && !title.equals(title(names))) {
             names.add(titleMarker(title));
         }
+        Optional.ofNullable(ServiceMarker.encode(container.names().project(), names))
+                .ifPresent(names::add);
         if (container.rule() != null) {
             names.add(PROTECTED);
         }

@@ -19,6 +19,7 @@ import warren.agent.map.NetworkMap;
 import warren.agent.replica.Rank;
 import warren.agent.replica.Replica;
 import warren.agent.replica.Selection;
+import warren.agent.replica.ServiceId;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
@@ -38,10 +39,17 @@ final class NameTable {
         final List<NamedAddress> published;
         final Map<IpAddress, Readiness> unready;
 
+        /// Filled by the queries that need it.
+        private final Map<IpAddress, ServiceId> services = new HashMap<>();
+
         Node(NodeId id, List<NamedAddress> published) {
             this.id = id;
             this.published = published;
             this.unready = NameEncoding.unready(published);
+        }
+
+        ServiceId serviceOf(IpAddress address) {
+            return services.computeIfAbsent(address, it -> ServiceMarker.read(namesOf(it)));
         }
 
         List<String> namesOf(IpAddress address) {
@@ -147,6 +155,17 @@ final class NameTable {
     synchronized List<Replica> replicas(
             String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
         return toReplicas(entries(NameEncoding.key(name)), name, networks, withNodes);
+    }
+
+    /// Like [#replicas], but without the services that other Compose projects have given this name.
+    synchronized List<Replica> replicasInProject(
+            String project, String name, Predicate<ContainerNetwork> networks) {
+        ServiceId own = ServiceMarker.hashed(project, name);
+        List<Entry> entries =
+                entries(NameEncoding.key(name)).stream()
+                        .filter(it -> !own.isNamesakeOf(it.node.serviceOf(it.address)))
+                        .toList();
+        return toReplicas(entries, name, networks, false);
     }
 
     private List<Replica> toReplicas(

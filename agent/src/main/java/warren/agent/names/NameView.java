@@ -38,6 +38,13 @@ public final class NameView {
         return scope.isEngineName(NamedAddress.ofTitle(name));
     }
 
+    /// Whether the name belongs to a service of the client's Compose project that does not run,
+    /// while
+    /// another project's service has the same name.
+    public boolean isReserved(String name) {
+        return Zone.isReserved(NamedAddress.ofTitle(name), table, scope);
+    }
+
     /// The overlay addresses of the nodes with this name.
     public List<IpAddress> nodes(String name) {
         List<IpAddress> containers = everywhere(name);

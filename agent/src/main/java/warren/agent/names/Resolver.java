@@ -83,7 +83,8 @@ record Resolver(Zone zone, Directory directory, Duration maxDelay) implements Dn
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
-        if (zone.isAuthoritative(query.name())) {
+        if (zone.isAuthoritative(query.name())
+                || Zone.isReserved(query.name(), directory.table(), directory.scope(client))) {
             return confirm(query, client, query.respond(DnsHeader.NXDOMAIN));
         }
         CompletableFuture<byte[]> result =

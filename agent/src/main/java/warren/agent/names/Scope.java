@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.ComposeProject;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.device.Device;
@@ -38,7 +39,20 @@ record Scope(List<Network> networks, boolean hasIpv6) {
 
         private List<IpAddress> find(
                 NameTable table, String name, boolean withNodes, Selection selection) {
-            return selection.select(table.replicas(name, matches, withNodes), address);
+            ComposeProject project = names.project();
+            return selection.select(
+                    project.neighbours().contains(name)
+                            ? table.replicasInProject(project.name(), name, matches)
+                            : table.replicas(name, matches, withNodes),
+                    address);
+        }
+
+        private Network withoutProject() {
+            return new Network(
+                    matches,
+                    ContainerNames.of(names.title(), List.of(), names.network()),
+                    isDocker,
+                    address);
         }
     }
 
@@ -75,6 +89,16 @@ record Scope(List<Network> networks, boolean hasIpv6) {
                         .map(it -> new Network(overlay.around(it)::equals, NO_NAMES, false, it))
                         .toList(),
                 true);
+    }
+
+    /// Whether some names lead only to the client's own Compose project.
+    boolean hasProject() {
+        return networks.stream().anyMatch(it -> !it.names.project().neighbours().isEmpty());
+    }
+
+    /// What any other container on the same networks can see.
+    Scope withoutProject() {
+        return new Scope(networks.stream().map(Network::withoutProject).toList(), hasIpv6);
     }
 
     boolean includes(ContainerNetwork network) {

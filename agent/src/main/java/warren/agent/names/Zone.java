@@ -111,6 +111,15 @@ final class Zone {
         return found.isEmpty() && selector != null ? selector.find(table, scope) : found;
     }
 
+    /// Whether only other Compose projects have a running service with this name, although the name
+    /// belongs to the client's own project. Docker's resolver would return those other services.
+    static boolean isReserved(String name, NameTable table, Scope scope) {
+        return scope.hasProject()
+                && !scope.isEngineName(name)
+                && containers(name, table, scope, Selection.ALL).isEmpty()
+                && !containers(name, table, scope.withoutProject(), Selection.ALL).isEmpty();
+    }
+
     /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its A, AAAA
     /// and MX records. A node that is named after its public host name hides nothing.
     private byte @Nullable [] lookUpShort(

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.Ipv6Answers;
 import warren.agent.container.Availability;
+import warren.agent.container.ComposeProject;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.Readiness;
@@ -453,5 +454,57 @@ class ResolverTest implements Resolver.Directory {
                                 null,
                                 TimeUnit.MINUTES.toNanos(1))
                         .published());
+    }
+
+    private static Container composed(
+            String address, String title, String alias, ComposeProject project) {
+        return docker(
+                address,
+                new ContainerNames(
+                        title,
+                        List.of(alias),
+                        "warren",
+                        Availability.READY,
+                        Map.of(),
+                        Set.of(),
+                        project));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "one-cache-1, one, cache, true",
+        "chosen-name, one, cache, true",
+        "two-cache-1, two, cache, false",
+        "two_cache_1, two, cache, false",
+        "one-cache-1, two, cache, false",
+        "chosen-name, two, cache, false",
+        "two-redis-cache-1, two, redis-cache, true",
+        "redis-cache-1, '', '', true"
+    })
+    void aServiceOfTheClientsProjectHidesOnlyItsNamesakes(
+            String title, String project, String service, boolean visible) {
+        here.set(
+                0,
+                composed(
+                        APP,
+                        "one-app-1",
+                        "app",
+                        new ComposeProject("one", "app", Set.of("cache"))));
+        there.set(
+                0,
+                composed(
+                        "10.100.1.2",
+                        title,
+                        "cache",
+                        new ComposeProject(project, service, Set.of())));
+        for (String name :
+                List.of(
+                        "cache",
+                        "cache.warren",
+                        "cache.warren.internal",
+                        "cache.all.warren.internal")) {
+            assertEquals(visible ? "10.100.1.2" : "NXDOMAIN", resolve(name, "A"), name);
+            assertEquals("10.100.1.2", send("10.100.0.2", name, "A").join(), "outside the project");
+        }
     }
 }

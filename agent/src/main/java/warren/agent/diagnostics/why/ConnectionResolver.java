@@ -14,6 +14,7 @@ import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.NameView;
 import warren.agent.names.Names;
+import warren.agent.problem.Refusal;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
@@ -151,13 +152,19 @@ public record ConnectionResolver(
                         : List.of(note));
     }
 
-    private @Nullable Destinations inDns(Target source, Service service) {
+    private @Nullable Destinations inDns(Target source, Service service) throws RefusedException {
         NameView view = names.viewOf(targets.addressesOf(source));
         for (String name : NameText.spellings(service.name())) {
             if (!service.isFullName() && view.isEngineName(name)) {
                 return Destinations.outside(
                         "for %s, the name %s leads to a container on an ordinary Docker network"
                                 .formatted(source.name(), name));
+            }
+            if (view.isReserved(name)) {
+                throw Refusal.of(
+                        "for %s, the name %s leads only to its own Compose project, in which that service does not run"
+                                .formatted(source.name(), name),
+                        "start the service, or use the container name of the other project's service");
             }
             List<Target> replicas = targets.replicasAt(view.replicas(name), name);
             if (!replicas.isEmpty()) {
