@@ -69,7 +69,8 @@ final class ArchitectureTest {
             agent.device may use problem kernel store container
             agent.dns may use problem kernel firewall container
             agent.migration may use store container
-            agent.host may use kernel process fastpath firewall container tunnel dns
+            agent.translation may use kernel firewall container
+            agent.host may use translation kernel process fastpath firewall container tunnel dns
             agent.member may use problem store host
             agent.join may use problem store host member
             agent.port may use problem setting kernel config dns host
@@ -80,7 +81,8 @@ final class ArchitectureTest {
             agent.peer may use problem kernel process firewall tunnel host map
             agent.fastpath.steering may use api problem kernel config fastpath firewall container host map feature
             agent.invitation may use api problem store config metrics host member join map feature
-            agent.names may use replica api problem kernel config metrics container device dns host member map feature
+            agent.stable may use problem store firewall container translation host map
+            agent.names may use stable replica api problem kernel config metrics container device dns host member map feature
             agent.diagnostics.remote may use problem host member map peer
             agent.key may use api problem store metrics tunnel host member join feature peer
             agent.websocket may use api problem kernel process store config host member join feature peer
@@ -89,7 +91,7 @@ final class ArchitectureTest {
             agent.diagnostics.status may use problem kernel firewall container tunnel host member join map feature peer diagnostics.remote websocket
             agent.reconcile may use problem setting kernel store config firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
             agent.diagnostics.metrics may use kernel metrics firewall container tunnel device host member map feature peer names diagnostics.status
-            agent.diagnostics.why may use problem config dns kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
+            agent.diagnostics.why may use firewall problem config dns kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
             agent.attach may use api problem kernel container host member map feature access reconcile
             agent.diagnostics.doctor may use problem config kernel firewall device host member join map feature names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
             agent.cni may use api problem kernel store container tunnel feature names reconcile attach

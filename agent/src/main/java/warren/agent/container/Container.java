@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.container;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
 import warren.control.text.NameHash;
 import warren.linux.namespace.NamespaceId;
+import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 
 /// One attached container. Immutable.
@@ -63,6 +65,16 @@ public record Container(
     /// its own mount namespace. Do not store it.
     public Path namespacePath() {
         return namespace == null ? SandboxPaths.resolve(netns) : netns;
+    }
+
+    /// Fails if the path now names another namespace, because the kernel reuses process IDs.
+    public NetworkNamespace openNamespace() throws IOException {
+        NetworkNamespace opened = NetworkNamespace.open(namespacePath());
+        if (namespace != null && !opened.id().equals(namespace)) {
+            opened.close();
+            throw new IOException(netns + " is no longer the namespace of " + name);
+        }
+        return opened;
     }
 
     /// A container counts as starting until Docker has reported its name and health.

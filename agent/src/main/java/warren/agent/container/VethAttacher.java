@@ -75,7 +75,7 @@ public final class VethAttacher implements Attacher {
             host.linkAdd(pair(container, null, mtu));
             return;
         }
-        try (NetworkNamespace namespace = open(container);
+        try (NetworkNamespace namespace = container.openNamespace();
                 Rtnetlink inside = Rtnetlink.open(namespace)) {
             requireFreeName(inside, container);
             detach(container);
@@ -88,19 +88,6 @@ public final class VethAttacher implements Attacher {
                 throw e;
             }
         }
-    }
-
-    /// Opens the container's namespace. Fails if the path now names another one, since the kernel
-    /// reuses process ids.
-    private static NetworkNamespace open(Container container) throws IOException {
-        NetworkNamespace namespace = NetworkNamespace.open(container.namespacePath());
-        NamespaceId attached = container.namespace();
-        if (attached != null && !namespace.id().equals(attached)) {
-            namespace.close();
-            throw new IOException(
-                    container.netns() + " is no longer the namespace of " + container.name());
-        }
-        return namespace;
     }
 
     private static void requireFreeName(Rtnetlink inside, Container container) throws IOException {
@@ -223,7 +210,7 @@ public final class VethAttacher implements Attacher {
 
     @Override
     public @Nullable ContainerLink link(Container container) throws IOException {
-        try (NetworkNamespace namespace = open(container);
+        try (NetworkNamespace namespace = container.openNamespace();
                 Rtnetlink inside = Rtnetlink.open(namespace)) {
             Link link = inside.link(container.interfaceName());
             Link end = host.link(container.hostInterface());
@@ -249,7 +236,7 @@ public final class VethAttacher implements Attacher {
 
     @Override
     public @Nullable LinkFault fault(Container container, IpPrefix network) {
-        try (NetworkNamespace namespace = open(container)) {
+        try (NetworkNamespace namespace = container.openNamespace()) {
             Link end = host.link(container.hostInterface());
             return end == null
                     ? LinkFault.DELETED
@@ -262,7 +249,7 @@ public final class VethAttacher implements Attacher {
 
     @Override
     public void resize(Container container, int mtu) throws IOException {
-        try (NetworkNamespace namespace = open(container);
+        try (NetworkNamespace namespace = container.openNamespace();
                 Rtnetlink inside = Rtnetlink.open(namespace)) {
             Link end = host.link(container.hostInterface());
             // By index, because an engine renames it.

@@ -42,10 +42,18 @@ public final class LinuxDnsListeners implements DnsListeners {
     /// Why devices are served at neither port; empty if they are.
     private volatile List<Failure> deviceFailures = List.of();
 
-    public LinuxDnsListeners(DnsHandler handler, RandomGenerator random) throws IOException {
+    public LinuxDnsListeners(DnsHandler handler, DnsHandler inContainers, RandomGenerator random)
+            throws IOException {
         this.shared = new DnsListener.Shared(SocketPoller.start(), handler);
         this.upstream = new HostUpstream(HostResolvers::ofHost, random);
-        this.containers = new ContainerResolvers(shared, upstream);
+        this.containers =
+                new ContainerResolvers(
+                        new DnsListener.Shared(
+                                shared.poller(),
+                                inContainers,
+                                shared.queries(),
+                                shared.connections()),
+                        upstream);
     }
 
     @Override

@@ -144,7 +144,8 @@ record DockerContainer(
                 mount,
                 networkMode,
                 resolverFiles,
-                endpoints);
+                endpoints,
+                networks);
     }
 
     /// The ID of the container whose network namespace this sidecar has joined; otherwise empty.

@@ -28,6 +28,7 @@ import warren.agent.kernel.Conntrack;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.SocketTable;
+import warren.agent.translation.AddressTranslator;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;
@@ -214,7 +215,9 @@ public interface Host extends InstantSource {
             int port, byte[] greeting, Duration timeout, BooleanSupplier giveUp) throws IOException;
 
     /// Creates the listeners for DNS queries, on the host and inside containers.
-    DnsListeners openDns(DnsHandler handler) throws IOException;
+    DnsListeners openDns(DnsHandler onHost, DnsHandler inContainers) throws IOException;
+
+    AddressTranslator openTranslator();
 
     /// Keeps the kernel from assigning these ports by chance, and releases those of an earlier
     /// call. The reservation outlives the agent.

@@ -48,6 +48,8 @@ import warren.agent.kernel.ReservedPorts;
 import warren.agent.kernel.SocketTable;
 import warren.agent.process.ProcessStarter;
 import warren.agent.process.ServiceInstance;
+import warren.agent.translation.AddressTranslator;
+import warren.agent.translation.NamespaceTranslator;
 import warren.agent.tunnel.Launcher;
 import warren.agent.tunnel.Tunnel;
 import warren.control.api.Diagnosis;
@@ -221,10 +223,7 @@ public final class LinuxHost implements Host {
         if (container == null) {
             return work.run();
         }
-        try (NetworkNamespace namespace = NetworkNamespace.open(container.namespacePath())) {
-            if (container.namespace() != null && !container.namespace().equals(namespace.id())) {
-                throw new IOException(container.netns() + " is now another network namespace");
-            }
+        try (NetworkNamespace namespace = container.openNamespace()) {
             return namespace.run(work);
         }
     }
@@ -302,8 +301,13 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public DnsListeners openDns(DnsHandler handler) throws IOException {
-        return new LinuxDnsListeners(handler, random());
+    public DnsListeners openDns(DnsHandler onHost, DnsHandler inContainers) throws IOException {
+        return new LinuxDnsListeners(onHost, inContainers, random());
+    }
+
+    @Override
+    public AddressTranslator openTranslator() {
+        return new NamespaceTranslator();
     }
 
     @Override

@@ -28,6 +28,7 @@ import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.metrics.Metric;
 import warren.agent.problem.CheckResult;
+import warren.agent.stable.StableAddresses;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
@@ -63,7 +64,8 @@ public final class Names implements AutoCloseable, Feature {
     private final GossipLoop gossip;
     private final LiveDirectory directory = new LiveDirectory();
     private final DnsListeners listeners;
-    private final QueryCounter queries;
+    private final QueryCounter queries = new QueryCounter();
+    private final StableAddresses stable;
 
     private volatile LocalNames local = LocalNames.NONE;
     private final NameTable table;
@@ -78,14 +80,29 @@ public final class Names implements AutoCloseable, Feature {
         this.table = new NameTable(map.get());
         this.gossip = core.gossip();
         Zone zone = new Zone(core.cluster(), core.config().services().dnsIpv6(), new Random());
-        this.queries = new QueryCounter(new Resolver(zone, directory, Resolver.MAX_DELAY));
-        this.listeners = host.openDns(queries);
+        var resolver = new Resolver(zone, directory, Resolver.MAX_DELAY);
+        this.stable =
+                new StableAddresses(
+                        host,
+                        map,
+                        new StableServices(directory, this::namesChanged),
+                        core.config().runDirectory());
+        this.listeners =
+                host.openDns(
+                        queries.counting(resolver),
+                        queries.counting(new StableResolver(resolver, stable)));
+        gossip.names().onChange(stable::wake);
+    }
+
+    private void namesChanged() {
+        stable.wake();
     }
 
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.CONTAINERS, _ -> containers());
         registry.addFindings(Check.CONTAINERS, this::problems);
+        registry.addFindings(Check.CONTAINERS, stable::problems);
         registry.addMetrics(scrape -> scrape.addAll(DNS_QUERIES_TOTAL, queries.counts()));
     }
 
@@ -107,11 +124,13 @@ public final class Names implements AutoCloseable, Feature {
                         host.nanoTime());
         local = next;
         gossip.names().publish(next.published()); // each time, because a busy loop may drop it
+        stable.wake();
     }
 
     /// Publishes the map's containers and answers their queries. Their links must be configured.
     public void serve() {
         publish();
+        stable.resume();
         LocalState now = map.get().local();
         listeners.serve(now.containers(), !now.devices().isEmpty());
     }
@@ -190,6 +209,12 @@ public final class Names implements AutoCloseable, Feature {
         return directory.table().nameOf(address);
     }
 
+    /// The name for which a container on this node has a stable address; null if there is none.
+    public @Nullable String stableName(IpAddress address) {
+        String service = stable.nameOf(address);
+        return service == null ? null : service + StableResolver.SUFFIX;
+    }
+
     /// Whether a container, device or node on that network has the name.
     public boolean isTaken(String name, ContainerNetwork network) {
         return !directory.table().find(NamedAddress.ofTitle(name), network::equals, true).isEmpty();
@@ -251,6 +276,8 @@ public final class Names implements AutoCloseable, Feature {
     /// To be called when the reconcile loop has ended.
     @Override
     public void close() throws IOException {
-        listeners.close();
+        try (stable) {
+            listeners.close();
+        }
     }
 }

@@ -80,21 +80,23 @@ final class Zone {
         return exists ? respond(query, selected, ipv6 == Ipv6Answers.ON && scope.hasIpv6()) : null;
     }
 
-    /// The parts of `web.all` or `web.nearest`.
+    /// The parts of `web.all`, `web.nearest` or `web.vip`.
     private record Selector(String name, Selection selection) {
-        /// Null if the name has neither suffix.
+        /// Null if the name has none of these suffixes.
         static @Nullable Selector of(String local) {
             int dot = local.lastIndexOf('.');
             String name = local.substring(0, Math.max(dot, 0));
             return switch (local.substring(dot + 1)) {
                 case "all" -> new Selector(name, Selection.ALL);
                 case "nearest" -> new Selector(name, Selection.NEAREST);
+                case "vip" -> new Selector(name, Selection.BEST);
                 default -> null;
             };
         }
 
+        /// `NAME.vip` stands for whatever `NAME` does, which may be a node.
         List<IpAddress> find(NameTable table, Scope scope) {
-            return scope.find(table, name, false, selection);
+            return scope.find(table, name, selection == Selection.BEST, selection);
         }
     }
 

@@ -10,6 +10,7 @@ import warren.agent.config.AgentConfig;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerFile;
 import warren.agent.firewall.ContainerDnsRules;
+import warren.agent.firewall.StableRules;
 import warren.agent.host.Host;
 import warren.agent.kernel.Snapshot;
 import warren.agent.store.NodeFiles;
@@ -26,7 +27,7 @@ public final class Teardown {
     /// The caller holds the agent's lock. Unreadable state does not prevent the host's cleanup.
     public static void run(Host host, AgentConfig config, NodeFiles files) throws IOException {
         try (Closeable _ = () -> CniEngine.uninstall(files);
-                Closeable _ = () -> removeDnsRules(files)) {
+                Closeable _ = () -> removeContainerRules(files)) {
             Files.deleteIfExists(config.runDirectory().resolve("relay/members")); // stops the relay
             WebSocketService.stop(config);
             HostResources resources = new HostResources(host, config, files);
@@ -41,11 +42,12 @@ public final class Teardown {
         }
     }
 
-    private static void removeDnsRules(NodeFiles files) throws IOException {
+    private static void removeContainerRules(NodeFiles files) throws IOException {
         for (Container container : new ContainerFile(files.directory()).load()) {
             try (NetworkNamespace namespace = NetworkNamespace.open(container.namespacePath())) {
                 if (container.namespace() == null || namespace.id().equals(container.namespace())) {
                     ContainerDnsRules.remove(namespace);
+                    StableRules.remove(namespace);
                 }
             } catch (NamespaceException e) {
                 switch (e.reason()) {

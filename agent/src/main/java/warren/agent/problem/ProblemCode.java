@@ -114,6 +114,7 @@ public enum ProblemCode {
     NETWORK_CONFLICT(Impact.OTHER),
     NETWORKS_ISOLATED(Impact.OTHER),
     NOTHING_LISTENS(Impact.OTHER),
+    STABLE_ADDRESS_FAILED(Impact.OTHER),
 
     // Access rules
     ACCESS_DENIED(Impact.OTHER),

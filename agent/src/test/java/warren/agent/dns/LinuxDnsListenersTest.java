@@ -16,7 +16,9 @@ class LinuxDnsListenersTest {
     @Test
     void aMissingGatewayAddressIsNotReportedAsAPortInUse() throws Exception {
         try (var namespace = NetworkNamespace.createUnnamed();
-                var listeners = new LinuxDnsListeners((_, _, _) -> null, new Random(1))) {
+                var listeners =
+                        new LinuxDnsListeners(
+                                (_, _, _) -> null, (_, _, _) -> null, new Random(1))) {
             // Without any address, the kernel lets a socket bind to every address.
             assertEquals(
                     0,

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import warren.agent.share.EncodedDescription;
 import warren.agent.share.ShareLabel;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
@@ -88,7 +87,7 @@ final class NamedDockerNetworksTest {
         }
 
         @Override
-        public EncodedDescription describe(String id, ShareLabel share) {
+        public DescriptionState describe(String id, ShareLabel share) {
             throw new UnsupportedOperationException();
         }
 

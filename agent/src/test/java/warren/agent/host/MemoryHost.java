@@ -55,6 +55,7 @@ import warren.websocket.ProxySettings;
 /// A machine in memory: a kernel with one link to the [MemoryNetwork], a tunnel and containers. It
 /// keeps its state when the agent on it restarts.
 public final class MemoryHost implements Host {
+    private final MemoryTranslator translator = new MemoryTranslator();
     private static final int KERNEL_PROTOCOL = 2;
     private static final int MAIN_TABLE = 254;
 
@@ -593,9 +594,14 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public DnsListeners openDns(DnsHandler handler) {
-        dns = handler;
-        return new MemoryDns(handler, new CopyOnWriteArrayList<>(), namespaces);
+    public DnsListeners openDns(DnsHandler onHost, DnsHandler inContainers) {
+        dns = inContainers;
+        return new MemoryDns(inContainers, new CopyOnWriteArrayList<>(), namespaces);
+    }
+
+    @Override
+    public MemoryTranslator openTranslator() {
+        return translator;
     }
 
     /// The DNS handler for this machine's containers; null if there is none.

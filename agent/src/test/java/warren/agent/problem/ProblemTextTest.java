@@ -40,6 +40,7 @@ import warren.agent.node.NodeStartSamples;
 import warren.agent.peer.RelaySamples;
 import warren.agent.process.ProcessSamples;
 import warren.agent.reconcile.ReconcileSamples;
+import warren.agent.stable.StableSamples;
 import warren.agent.store.StateProblemSamples;
 import warren.agent.tunnel.TunnelSamples;
 import warren.agent.websocket.WebSocketProblemSamples;
@@ -78,6 +79,7 @@ class ProblemTextTest {
                             ReconcileSamples.all(),
                             RelaySamples.all(),
                             SettingSamples.all(),
+                            StableSamples.all(),
                             StateProblemSamples.all(),
                             StatusSamples.all(),
                             TunnelSamples.all(),

@@ -8,12 +8,14 @@ import warren.net.IpAddress;
 ///
 /// @param responder the source of replies, which differs from the original destination after DNAT
 /// @param initiator the destination of replies, which differs from the original source after SNAT
+/// @param destination the original destination
 /// @param assured whether it has seen traffic in both directions; for TCP, the whole handshake
 /// @param key the attributes that identify it to the kernel
 public record Connection(
         int protocol,
         IpAddress initiator,
         IpAddress responder,
+        IpAddress destination,
         boolean dnat,
         boolean snat,
         boolean assured,

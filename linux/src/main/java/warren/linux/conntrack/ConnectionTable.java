@@ -131,8 +131,10 @@ public final class ConnectionTable implements AutoCloseable {
                 default -> {}
             }
         }
+        Tuple request = new Tuple();
+        request.read(PayloadReader.of(original).attributes());
         if (in.malformed() != null
-                || original.length == 0
+                || request.destination == null
                 || reply.source == null
                 || reply.destination == null) {
             return null;
@@ -141,6 +143,7 @@ public final class ConnectionTable implements AutoCloseable {
                 reply.protocol,
                 reply.destination,
                 reply.source,
+                request.destination,
                 (status & IPS_DST_NAT) != 0,
                 (status & IPS_SRC_NAT) != 0,
                 (status & IPS_ASSURED) != 0,

@@ -11,6 +11,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
+import warren.agent.firewall.StableRules;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SharedSubnets;
@@ -295,6 +296,14 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         NodeId owner = now.owner(address);
         if (owner == null && address.toInetAddress().isLoopbackAddress()) {
             throw loopback(address.toString(), "the source").exception();
+        }
+        if (StableRules.RANGE.contains(address)) {
+            throw Refusal.of(
+                    address
+                            + " is a stable address, which stands for a service inside one container",
+                    "use its name, "
+                            + Objects.requireNonNullElse(
+                                    names.stableName(address), "NAME.vip." + Names.DOMAIN));
         }
         if (owner == null) {
             boolean inside =

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.stable;
+
+import warren.agent.problem.ProblemCode;
+import warren.control.api.Diagnosis;
+import warren.control.text.UserText;
+
+/// The text of the problems with stable addresses. Pure.
+final class StableProblems {
+    private StableProblems() {}
+
+    static Diagnosis notInstalled(String container, String reason) {
+        return ProblemCode.STABLE_ADDRESS_FAILED
+                .of("cannot update the stable addresses of container " + container)
+                .because(reason)
+                .because(
+                        "new names do not resolve there, and the others may lead to replicas that are gone")
+                .fix("restart " + container)
+                .fix("use the service's plain name instead of NAME.vip.warren.internal");
+    }
+
+    static Diagnosis tooMany(String container, String name) {
+        return ProblemCode.STABLE_ADDRESS_FAILED
+                .of("container " + container + " has asked for too many stable addresses")
+                .because(
+                        "it already has "
+                                + StableClient.MAX_NAMES
+                                + ", so "
+                                + UserText.shorten(name)
+                                + ".vip.warren.internal does not resolve")
+                .fix(
+                        "use plain names for some services, and restart "
+                                + container
+                                + " to release its addresses");
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.translation;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.firewall.StableRules;
+import warren.linux.namespace.NamespaceId;
+import warren.net.IpAddress;
+
+/// Configures stable addresses in the namespaces of containers. Confined to one thread.
+public interface AddressTranslator {
+    /// What one namespace needs.
+    ///
+    /// @param container any attachment in the namespace
+    /// @param translations empty to remove the rules
+    /// @param changed false to load the rules only if they are missing
+    /// @param keepFlows the replicas that keep their flows, for each stable address whose other
+    ///     flows must move. Established TCP connections never move
+    record Update(
+            Container container,
+            List<StableRules.Translation> translations,
+            boolean changed,
+            Map<IpAddress, Set<IpAddress>> keepFlows) {}
+
+    /// Null if the container's namespace is gone.
+    @Nullable NamespaceId identify(Container container);
+
+    /// Blocks until all updates have ended.
+    ///
+    /// @return the reason for each update that has failed
+    Map<Update, String> apply(List<Update> updates);
+}

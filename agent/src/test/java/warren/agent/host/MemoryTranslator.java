@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.host;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.translation.AddressTranslator;
+import warren.linux.namespace.NamespaceId;
+import warren.net.IpAddress;
+
+/// The stable addresses of a [MemoryHost] that has one client.
+public final class MemoryTranslator implements AddressTranslator {
+    /// The replicas of each address, in every version of the rules.
+    public final List<Map<IpAddress, List<IpAddress>>> history = new ArrayList<>();
+
+    /// Why updates fail; null if they succeed.
+    public @Nullable String failure;
+
+    @Override
+    public NamespaceId identify(Container container) {
+        return new NamespaceId(1, 1);
+    }
+
+    @Override
+    public Map<Update, String> apply(List<Update> updates) {
+        if (failure != null) {
+            return Map.of(updates.getFirst(), failure);
+        }
+        for (Update update : updates) {
+            if (update.changed()) {
+                history.add(
+                        update.translations().stream()
+                                .collect(
+                                        Collectors.toMap(it -> it.address(), it -> it.replicas())));
+            }
+        }
+        return Map.of();
+    }
+}
