@@ -6,6 +6,7 @@ services:
     image: traefik:3
     command:
       - --entrypoints.web.address=:80
+      - --serversTransport.forwardingTimeouts.dialTimeout=500ms
       - --providers.docker.endpoint=unix:///discovery/docker.sock
     ports: ["8080:80"]
     # Mount the directory: a mount of the socket itself would break when the agent restarts.
@@ -37,6 +38,8 @@ services:
     labels:
       warren.share: traefik, prometheus
       traefik.http.routers.shop.rule: Host(`shop.test`)
+      traefik.http.routers.shop.middlewares: shop-retry
+      traefik.http.middlewares.shop-retry.retry.attempts: "4"
       traefik.http.services.shop.loadbalancer.server.port: "80"
       prometheus.path: /metrics.txt
     networks: [front, back]
