@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-# bench_nodes nodes|monitoring|cni|attach|why|idle|discovery|recovery [COUNT|REGEX]: the benchmarks that are system tests.
+# bench_nodes nodes|monitoring|cni|attach|why|idle|discovery|stable|recovery [COUNT|REGEX]: the benchmarks that are system tests.
 bench_nodes() {
     local count=${2:-50} test=()
     if [[ $1 == nodes ]]; then
@@ -40,13 +40,13 @@ bench() {
     what=${1:-primitives}
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile | fleet) ;;
-        nodes | monitoring | cni | attach | why | idle | discovery | recovery)
+        nodes | monitoring | cni | attach | why | idle | discovery | stable | recovery)
             need_root
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, nodes, monitoring, cni, attach, why, idle, discovery or recovery)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, nodes, monitoring, cni, attach, why, idle, discovery, stable or recovery)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then

@@ -82,6 +82,10 @@ final class CniDnsTest {
                 assertEquals(expected, docker.normalize(String.join(" ", found)), script);
             }
         }
-        assertEquals("broker1\n", shell.apply("busybox wget -qO- broker1/hostname").orFail().out());
+        for (String host : List.of("broker1", "broker1.vip.warren.internal")) {
+            assertEquals(
+                    "broker1\n",
+                    shell.apply("busybox wget -qO- " + host + "/hostname").orFail().out());
+        }
     }
 }

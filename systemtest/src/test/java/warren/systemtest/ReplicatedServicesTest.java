@@ -2,6 +2,7 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.systemtest.ShopStack.commands;
 import static warren.systemtest.ShopStack.replicas;
@@ -375,6 +376,7 @@ final class ReplicatedServicesTest {
         long start = System.nanoTime();
         stack.cluster.lan.cable(3, false);
         stack.c.machine().close();
+        assertFalse(stack.repliesThrough("proxy", SHOP).contains("failed"), "Traefik retries");
         stack.awaitRoute(SHOP, survivors);
         Duration outage = Duration.ofNanos(System.nanoTime() - start);
         System.out.println("recovered from the power cut after " + outage);
