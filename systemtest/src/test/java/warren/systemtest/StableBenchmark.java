@@ -160,8 +160,10 @@ final class StableBenchmark {
                                 detaches
                                         ? agent.detach(new DetachRequest("app"))
                                         : agent.attach(
-                                                new AttachRequest(
-                                                        "app", "/run/netns/app", REPLICA)));
+                                                new AttachRequest("app", "/run/netns/app", null)));
+                samples.add(
+                        (detaches ? "Detach" : "Attach") + " request, ms",
+                        (System.nanoTime() - start) / 1e6);
                 for (int i = 0; i < clients; i++) {
                     while (tables.get(i).generation() == before.get(i)) {
                         assertTrue(System.nanoTime() - start < Await.TIMEOUT.toNanos(), a::log);
@@ -169,7 +171,7 @@ final class StableBenchmark {
                     }
                 }
                 samples.add(
-                        "Change reaches " + clients + " client(s), ms",
+                        (detaches ? "Detach" : "Attach") + " reaches " + clients + " client(s), ms",
                         (System.nanoTime() - start) / 1e6);
             }
         } finally {
