@@ -260,7 +260,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     public void supersede(NodeRecord earlier) {
         NodeRecord own = gossip.view().own();
         try {
-            if (!own.equals(earlier) && !own.replaces(earlier)) {
+            if (earlier.replaces(own)) {
                 NodeRecord _ = gossip.recordAbove(earlier.sequence());
             }
         } catch (IOException e) { // the member shows the record again with its next attempt

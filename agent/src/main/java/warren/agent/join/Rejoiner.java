@@ -245,11 +245,7 @@ public final class Rejoiner {
         NodeRecord newer =
                 gossip.view().members().stream()
                         .map(Member::record)
-                        .filter(
-                                it ->
-                                        it.id().equals(used.id())
-                                                && !it.equals(used)
-                                                && !used.replaces(it))
+                        .filter(it -> it.id().equals(used.id()) && it.replaces(used))
                         .findFirst()
                         .orElse(null);
         return newer == null ? welcome : join(address, gossip.keyring().secrets(), null, newer);

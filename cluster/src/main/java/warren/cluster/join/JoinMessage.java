@@ -264,11 +264,15 @@ public sealed interface JoinMessage {
                     .toBytes();
         }
 
-        /// Null if a PRESENT message has no valid [JoinLayout#FIELD_NEWER_RECORD].
-        static @Nullable NodeRecord newerRecord(byte[] present) {
-            WireReader in = new WireReader(present);
-            int _ = in.u8();
-            return read(in).newerRecord;
+        /// Null if the message is of another type.
+        static @Nullable Fields ofPresent(byte[] message) {
+            WireReader in = new WireReader(message);
+            return in.u8() == JoinLayout.MESSAGE_PRESENT ? read(in) : null;
+        }
+
+        /// Null if the message has no valid [JoinLayout#FIELD_NEWER_RECORD].
+        @Nullable NodeRecord newerRecord() {
+            return newerRecord;
         }
 
         JoinMessage present() {

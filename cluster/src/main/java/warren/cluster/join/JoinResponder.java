@@ -238,8 +238,9 @@ public final class JoinResponder implements AutoCloseable {
             return;
         }
         byte[] message = channel.open(frame);
-        if (message != null && JoinMessage.parse(message) instanceof JoinMessage.Present present) {
-            onPresent(present, JoinMessage.Fields.newerRecord(message), steps);
+        JoinMessage.Fields fields = message == null ? null : JoinMessage.Fields.ofPresent(message);
+        if (fields != null && fields.present() instanceof JoinMessage.Present present) {
+            onPresent(present, fields.newerRecord(), steps);
         } else {
             fail(JoinFailure.MALFORMED, steps);
         }
@@ -379,9 +380,7 @@ public final class JoinResponder implements AutoCloseable {
             deny(Denial.FULL, 0, steps);
         } else if (held != null && !held.record().identity().equals(record.identity())) {
             deny(Denial.ADDRESS_TAKEN, 0, steps);
-        } else if (held != null
-                && !held.record().equals(record)
-                && !record.replaces(held.record())) {
+        } else if (held != null && held.record().replaces(record)) {
             deny(Denial.SEQUENCE, held.record().sequence(), steps);
         } else {
             state = State.INSTALL;
