@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
 import warren.control.text.NameHash;
+import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
@@ -69,10 +70,32 @@ public record Container(
 
     /// Fails if the path now names another namespace, because the kernel reuses process IDs.
     public NetworkNamespace openNamespace() throws IOException {
+        NetworkNamespace opened = openOwnNamespace();
+        if (opened == null) {
+            throw new IOException(netns + " is no longer the namespace of " + name);
+        }
+        return opened;
+    }
+
+    /// Like [#openNamespace], but returns null if the container's namespace no longer exists, or
+    /// does not exist yet.
+    public @Nullable NetworkNamespace openNamespaceIfPresent() throws NamespaceException {
+        try {
+            return openOwnNamespace();
+        } catch (NamespaceException e) {
+            return switch (e.reason()) {
+                case GONE, NOT_A_NAMESPACE -> null;
+                case PERMISSION, EXISTS, FAILED -> throw e;
+            };
+        }
+    }
+
+    /// Null if the path names another namespace.
+    private @Nullable NetworkNamespace openOwnNamespace() throws NamespaceException {
         NetworkNamespace opened = NetworkNamespace.open(namespacePath());
         if (namespace != null && !opened.id().equals(namespace)) {
             opened.close();
-            throw new IOException(netns + " is no longer the namespace of " + name);
+            return null;
         }
         return opened;
     }

@@ -192,14 +192,10 @@ final class ContainerResolvers {
 
     /// Null if the container's namespace does not exist.
     private @Nullable NamespaceId namespaceOf(Container container) {
-        try (NetworkNamespace namespace = NetworkNamespace.open(container.namespacePath())) {
-            NamespaceId expected = container.namespace();
-            return expected == null || expected.equals(namespace.id()) ? namespace.id() : null;
-        } catch (NamespaceException e) {
-            return switch (e.reason()) {
-                case GONE, NOT_A_NAMESPACE -> null;
-                case PERMISSION, EXISTS, FAILED -> lastSeen.get(container.name());
-            };
+        try (NetworkNamespace namespace = container.openNamespaceIfPresent()) {
+            return namespace == null ? null : namespace.id();
+        } catch (NamespaceException _) {
+            return lastSeen.get(container.name());
         }
     }
 

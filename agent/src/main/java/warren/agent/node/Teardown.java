@@ -15,7 +15,6 @@ import warren.agent.host.Host;
 import warren.agent.kernel.Snapshot;
 import warren.agent.store.NodeFiles;
 import warren.agent.websocket.WebSocketService;
-import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Link;
 import warren.tunnel.files.UnixSockets;
@@ -44,15 +43,10 @@ public final class Teardown {
 
     private static void removeContainerRules(NodeFiles files) throws IOException {
         for (Container container : new ContainerFile(files.directory()).load()) {
-            try (NetworkNamespace namespace = NetworkNamespace.open(container.namespacePath())) {
-                if (container.namespace() == null || namespace.id().equals(container.namespace())) {
+            try (NetworkNamespace namespace = container.openNamespaceIfPresent()) {
+                if (namespace != null) { // otherwise the rules went with the namespace
                     ContainerDnsRules.remove(namespace);
                     StableRules.remove(namespace);
-                }
-            } catch (NamespaceException e) {
-                switch (e.reason()) {
-                    case GONE, NOT_A_NAMESPACE -> {} // the rules went with the namespace
-                    case PERMISSION, EXISTS, FAILED -> throw e;
                 }
             }
         }
