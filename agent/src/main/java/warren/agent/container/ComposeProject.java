@@ -2,7 +2,6 @@
 package warren.agent.container;
 
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// A container's place in its Compose project, with all names in lower case.
 ///
@@ -10,16 +9,19 @@ import org.jspecify.annotations.Nullable;
 /// @param service empty if the container is no replica of a service, as after `docker compose run`
 /// @param neighbours the project's services on this host that share an ordinary Docker network with
 ///     the container
-/// @param distant the project's other services on this host; null if the container is on no
-/// ordinary
-///     Docker network
+/// @param distant the project's other services on this host
+/// @param isOnBridge whether the container is on an ordinary Docker network
 public record ComposeProject(
-        String name, String service, Set<String> neighbours, @Nullable Set<String> distant) {
-    public static final ComposeProject NONE = new ComposeProject("", "", Set.of(), null);
+        String name,
+        String service,
+        Set<String> neighbours,
+        Set<String> distant,
+        boolean isOnBridge) {
+    public static final ComposeProject NONE = new ComposeProject("", "", Set.of(), Set.of(), false);
 
     public ComposeProject {
         neighbours = Set.copyOf(neighbours);
-        distant = distant == null ? null : Set.copyOf(distant);
+        distant = Set.copyOf(distant);
     }
 
     /// Whether the name never leads to another project's service, for this container.
@@ -31,6 +33,6 @@ public record ComposeProject(
     /// service that runs only on other hosts is presumed to be on the project's ordinary network
     /// there.
     public boolean prefersOwn(String wanted) {
-        return distant != null && !distant.contains(wanted);
+        return isOnBridge && !distant.contains(wanted);
     }
 }

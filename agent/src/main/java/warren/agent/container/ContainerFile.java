@@ -85,7 +85,7 @@ public record ContainerFile(StateDirectory directory) {
                             .put("project", project.name())
                             .put("service", project.service());
             project.neighbours().forEach(compose.putArray("neighbours")::add);
-            if (project.distant() != null) {
+            if (project.isOnBridge()) { // the file says so by having this array
                 project.distant().forEach(compose.putArray("distant")::add);
             }
         }
@@ -105,9 +105,8 @@ public record ContainerFile(StateDirectory directory) {
                         tree.at("/compose/project").stringValue(""),
                         tree.at("/compose/service").stringValue(""),
                         Set.copyOf(strings(tree.at("/compose/neighbours"))),
-                        tree.at("/compose/distant").isArray()
-                                ? Set.copyOf(strings(tree.at("/compose/distant")))
-                                : null));
+                        Set.copyOf(strings(tree.at("/compose/distant"))),
+                        tree.at("/compose/distant").isArray()));
     }
 
     private static void write(Availability availability, ObjectNode tree) {

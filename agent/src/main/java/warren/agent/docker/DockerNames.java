@@ -91,7 +91,8 @@ final class DockerNames {
                 labels.project().toLowerCase(Locale.ROOT),
                 labels.service().toLowerCase(Locale.ROOT),
                 neighbours,
-                bridges.isEmpty() ? null : distant);
+                bridges.isEmpty() ? Set.of() : distant,
+                !bridges.isEmpty());
     }
 
     /// The names that a client must look up in Docker's resolver. Omits names of the form

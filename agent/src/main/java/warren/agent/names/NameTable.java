@@ -164,22 +164,23 @@ final class NameTable {
     /// @param client its Compose project may hide the services with this name in other projects
     synchronized List<Replica> replicas(String name, Scope.Network client, boolean withNodes) {
         List<Entry> entries = entries(NameEncoding.key(name));
-        if (entries.isEmpty()
-                || !ownServices.isLimited(
-                        name,
-                        client.names(),
-                        client.address(),
-                        own ->
-                                entries.stream()
-                                        .anyMatch(
-                                                it ->
-                                                        counts(it, client.matches())
-                                                                && own.equals(it.service())))) {
+        if (entries.isEmpty()) {
+            return List.of();
+        }
+        Predicate<ServiceId> isRunning =
+                service ->
+                        entries.stream()
+                                .anyMatch(
+                                        it ->
+                                                counts(it, client.matches())
+                                                        && service.equals(it.service()));
+        ServiceId limit = ownServices.limit(name, client.names(), client.address(), isRunning);
+        if (limit == null) {
             return toReplicas(entries, name, client.matches(), withNodes);
         }
-        ServiceId own = ServiceMarker.hashed(client.names().project().name(), name);
+
         return toReplicas(
-                entries.stream().filter(it -> !own.isNamesakeOf(it.service())).toList(),
+                entries.stream().filter(it -> !limit.isNamesakeOf(it.service())).toList(),
                 name,
                 client.matches(),
                 false);
@@ -245,23 +246,26 @@ final class NameTable {
 
     /// The name of the container or node with this address; null if there is none.
     synchronized @Nullable String nameOf(IpAddress address) {
-        Node owner = nodes.get(Objects.requireNonNullElse(map.owner(address), map.own().id()));
-        return owner == null ? null : NameEncoding.title(owner.namesOf(address));
+        return NameEncoding.title(namesOf(address));
     }
 
     /// Whether the container with this address belongs to a Compose project other than this one.
     synchronized boolean isInOtherProject(IpAddress address, String project) {
-        Node owner = nodes.get(Objects.requireNonNullElse(map.owner(address), map.own().id()));
-        String theirs = owner == null ? "" : owner.serviceOf(address).project();
+        String theirs = ServiceMarker.read(namesOf(address)).project();
         return !project.isEmpty()
                 && !theirs.isEmpty()
-                && !theirs.equals(ServiceMarker.hashed(project, project).project());
+                && !theirs.equals(ServiceMarker.hash(project));
     }
 
     /// The Compose service of the container with this address; null if it has none.
     synchronized @Nullable String serviceOf(IpAddress address) {
+        return ServiceMarker.serviceName(namesOf(address));
+    }
+
+    /// The names that the owner of this address publishes for it.
+    private List<String> namesOf(IpAddress address) {
         Node owner = nodes.get(Objects.requireNonNullElse(map.owner(address), map.own().id()));
-        return owner == null ? null : ServiceMarker.serviceName(owner.namesOf(address));
+        return owner == null ? List.of() : owner.namesOf(address);
     }
 
     /// The containers on these networks whose names are about to arrive.

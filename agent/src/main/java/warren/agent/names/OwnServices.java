@@ -22,22 +22,29 @@ final class OwnServices {
 
     private final Set<Use> uses = new HashSet<>();
 
+    /// The client's own service, if the name is limited to it; otherwise null.
+    ///
     /// @param client null unless the client is a container
     /// @param isRunning whether the client can see a replica of a service
-    boolean isLimited(
+    @Nullable ServiceId limit(
             String name,
             ContainerNames names,
             @Nullable IpAddress client,
             Predicate<ServiceId> isRunning) {
         ComposeProject project = names.project();
-        if (client == null || project.reserves(name) || !project.prefersOwn(name)) {
-            return project.reserves(name);
+        if (project.reserves(name)) {
+            return ServiceMarker.hashed(project.name(), name);
         }
+        if (client == null || !project.prefersOwn(name)) {
+            return null;
+        }
+        ServiceId own = ServiceMarker.hashed(project.name(), name);
         Use use = new Use(client, names.aliases(), name);
-        if (!uses.contains(use) && isRunning.test(ServiceMarker.hashed(project.name(), name))) {
-            uses.add(use);
+        if (!uses.contains(use) && !isRunning.test(own)) {
+            return null;
         }
-        return uses.contains(use);
+        uses.add(use);
+        return own;
     }
 
     /// Forgets the clients whose address this node no longer publishes.

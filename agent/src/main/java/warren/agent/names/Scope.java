@@ -11,6 +11,7 @@ import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.device.Device;
 import warren.agent.dns.DnsQuery;
+import warren.agent.replica.Replica;
 import warren.agent.replica.Selection;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
@@ -36,9 +37,8 @@ record Scope(List<Network> networks, boolean hasIpv6) {
                     own::equals, client.names(), client.namespace() == null, client.address());
         }
 
-        private List<IpAddress> find(
-                NameTable table, String name, boolean withNodes, Selection selection) {
-            return selection.select(table.replicas(name, this, withNodes), address);
+        private Match match(NameTable table, String name, boolean withNodes) {
+            return new Match(table.replicas(name, this, withNodes), address);
         }
 
         private Network withoutProject() {
@@ -47,6 +47,15 @@ record Scope(List<Network> networks, boolean hasIpv6) {
                     ContainerNames.of(names.title(), List.of(), names.network()),
                     isDocker,
                     address);
+        }
+    }
+
+    /// All replicas of a name on one network.
+    ///
+    /// @param client the client's own address on that network; null unless it is a container
+    record Match(List<Replica> replicas, @Nullable IpAddress client) {
+        List<IpAddress> select(Selection selection) {
+            return selection.select(replicas, client);
         }
     }
 
@@ -88,7 +97,7 @@ record Scope(List<Network> networks, boolean hasIpv6) {
 
     /// Whether some names lead only to the client's own Compose project.
     boolean hasProject() {
-        return networks.stream().anyMatch(it -> it.names.project().distant() != null);
+        return networks.stream().anyMatch(it -> it.names.project().isOnBridge());
     }
 
     /// What any other container on the same networks can see.
@@ -105,19 +114,24 @@ record Scope(List<Network> networks, boolean hasIpv6) {
         return networks.stream().anyMatch(it -> it.names.engineNames().contains(name));
     }
 
+    /// The selected replicas of [#match].
+    List<IpAddress> find(NameTable table, String name, boolean withNodes, Selection selection) {
+        return match(table, name, withNodes).select(selection);
+    }
+
     /// Resolves a link alias, a name or `NAME.NETWORK`. The first network that has it decides.
     ///
     /// @param withNodes whether a node's own name counts when no network is given
-    List<IpAddress> find(NameTable table, String name, boolean withNodes, Selection selection) {
+    Match match(NameTable table, String name, boolean withNodes) {
         for (Network network : networks) {
             String linked = target(network, name);
             if (!linked.equals(name)) {
-                return network.find(table, linked, false, selection);
+                return network.match(table, linked, false);
             }
         }
         for (Network network : networks) {
-            List<IpAddress> found = network.find(table, name, withNodes, selection);
-            if (!found.isEmpty()) {
+            Match found = network.match(table, name, withNodes);
+            if (!found.replicas.isEmpty()) {
                 return found;
             }
         }
@@ -125,14 +139,13 @@ record Scope(List<Network> networks, boolean hasIpv6) {
             String suffix = "." + NamedAddress.ofTitle(network.names.network());
             if (name.endsWith(suffix)) {
                 String local = name.substring(0, name.length() - suffix.length());
-                List<IpAddress> found =
-                        network.find(table, target(network, local), true, selection);
-                if (!found.isEmpty()) {
+                Match found = network.match(table, target(network, local), true);
+                if (!found.replicas.isEmpty()) {
                     return found;
                 }
             }
         }
-        return List.of();
+        return new Match(List.of(), null);
     }
 
     private static String target(Network network, String name) {

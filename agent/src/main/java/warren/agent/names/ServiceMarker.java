@@ -31,7 +31,12 @@ final class ServiceMarker {
     static ServiceId hashed(String project, String service) {
         return project.isEmpty() || service.isEmpty()
                 ? NONE
-                : new ServiceId(NameHash.of(project, 4), NameHash.of(service, 4));
+                : new ServiceId(hash(project), hash(service));
+    }
+
+    /// The form in which [#read] returns the name of a project or service.
+    static String hash(String name) {
+        return NameHash.of(name, 4);
     }
 
     /// Null if the container's other names suffice.
@@ -45,11 +50,8 @@ final class ServiceMarker {
 
     /// Which of a container's names is its Compose service; null if none is.
     static @Nullable String serviceName(List<String> names) {
-        String hash = read(names).name();
-        return names.stream()
-                .filter(it -> NameHash.of(it, 4).equals(hash))
-                .findFirst()
-                .orElse(null);
+        String service = read(names).name();
+        return names.stream().filter(it -> hash(it).equals(service)).findFirst().orElse(null);
     }
 
     /// @param names all that a node publishes for one address

@@ -15,16 +15,15 @@ record StableServices(Resolver.Directory directory, Runnable changed) implements
     @Override
     public Services.Replicas find(List<IpAddress> client, String name) {
         NameTable table = directory.table();
-        Scope scope = directory.scope(client);
-        List<IpAddress> best =
-                scope.find(table, name, true, Selection.BEST).stream().sorted().toList();
+        Scope.Match match = directory.scope(client).match(table, name, true);
+        List<IpAddress> best = match.select(Selection.BEST).stream().sorted().toList();
         List<IpAddress> admitting =
                 best.stream()
                         .filter(it -> !table.hasRule(it) || isRuleInForce(client, it))
                         .toList();
         return new Services.Replicas(
                 admitting.isEmpty() ? best : admitting,
-                Set.copyOf(scope.find(table, name, true, Selection.SERVING)));
+                Set.copyOf(match.select(Selection.SERVING)));
     }
 
     /// A new replica would drop the client's first packets until its access rule admits the client.

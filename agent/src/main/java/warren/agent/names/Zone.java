@@ -68,7 +68,7 @@ final class Zone {
         if (!found.isEmpty()) {
             return respond(query, found, ipv6 != Ipv6Answers.OFF && scope.hasIpv6());
         }
-        Selector selector = Selector.of(local);
+        Selector selector = Selector.of(local, Selection.BEST_AND_PEERS);
         List<IpAddress> selected = selector == null ? List.of() : selector.find(table, scope);
         // A name above an existing name exists too (RFC 8020).
         boolean exists =
@@ -83,13 +83,15 @@ final class Zone {
     /// The parts of `web.all`, `web.nearest` or `web.vip`.
     private record Selector(String name, Selection selection, boolean isStable) {
         /// Null if the name has none of these suffixes.
-        static @Nullable Selector of(String local) {
+        ///
+        /// @param plain the selection for the name without a suffix
+        static @Nullable Selector of(String local, Selection plain) {
             int dot = local.lastIndexOf('.');
             String name = local.substring(0, Math.max(dot, 0));
             return switch (local.substring(dot + 1)) {
                 case "all" -> new Selector(name, Selection.ALL, false);
                 case "nearest" -> new Selector(name, Selection.NEAREST, false);
-                case "vip" -> new Selector(name, Selection.BEST, true);
+                case "vip" -> new Selector(name, plain.withoutPeers(), true);
                 default -> null;
             };
         }
@@ -102,22 +104,15 @@ final class Zone {
 
     /// The IPv4 addresses of the containers that a name stands for, with or without a domain.
     ///
-    /// @param selection used unless the name ends in `.all`, `.nearest` or `.vip`.
-    /// [Selection#EVERY]
-    ///     also overrides `.vip`
+    /// @param selection used unless the name ends in `.all` or `.nearest`
     static List<IpAddress> containers(
             String name, NameTable table, Scope scope, Selection selection) {
         String suffix = name.endsWith(SEARCH_SUFFIX) ? SEARCH_SUFFIX : SUFFIX;
         int end = name.endsWith(suffix) ? name.length() - suffix.length() : name.length();
         String local = name.substring(0, end);
         List<IpAddress> found = scope.find(table, local, false, selection);
-        Selector selector = Selector.of(local);
-        if (!found.isEmpty() || selector == null) {
-            return found;
-        }
-        return selector.isStable && selection == Selection.EVERY
-                ? scope.find(table, selector.name, true, selection)
-                : selector.find(table, scope);
+        Selector selector = Selector.of(local, selection);
+        return found.isEmpty() && selector != null ? selector.find(table, scope) : found;
     }
 
     /// Whether only other Compose projects have a running service with this name, although the name
@@ -125,8 +120,8 @@ final class Zone {
     static boolean isReserved(String name, NameTable table, Scope scope) {
         return scope.hasProject()
                 && !scope.isEngineName(name)
-                && containers(name, table, scope, Selection.ALL).isEmpty()
-                && !containers(name, table, scope.withoutProject(), Selection.ALL).isEmpty();
+                && !containers(name, table, scope.withoutProject(), Selection.ALL).isEmpty()
+                && containers(name, table, scope, Selection.ALL).isEmpty();
     }
 
     /// A dotted name may also exist in public DNS. As in Docker, an alias hides only its A, AAAA

@@ -30,6 +30,11 @@ public enum Selection {
     /// Like [#ALL], with the replicas on unreachable nodes. Only diagnostics use this selection.
     EVERY;
 
+    /// The selection for a stable address, which never leads a replica to its starting peers.
+    public Selection withoutPeers() {
+        return this == BEST_AND_PEERS ? BEST : this;
+    }
+
     /// Keeps the order of the replicas.
     ///
     /// @param client the address of the container that asks; null for any other client

@@ -488,20 +488,8 @@ class ResolverTest implements Resolver.Directory {
     })
     void aServiceOfTheClientsProjectHidesOnlyItsNamesakes(
             String title, String project, String service, boolean visible) {
-        here.set(
-                0,
-                composed(
-                        APP,
-                        "one-app-1",
-                        "app",
-                        new ComposeProject("one", "app", Set.of("cache"), Set.of())));
-        there.set(
-                0,
-                composed(
-                        "10.100.1.2",
-                        title,
-                        "cache",
-                        new ComposeProject(project, service, Set.of(), Set.of())));
+        setClient("one", Set.of("cache"), Set.of(), true);
+        there.set(0, composed("10.100.1.2", title, "cache", replicaOf(project, service)));
         for (String name :
                 List.of(
                         "cache",
@@ -513,32 +501,35 @@ class ResolverTest implements Resolver.Directory {
         }
     }
 
+    /// Makes the client the service `app` of a Compose project.
+    private void setClient(
+            String project, Set<String> neighbours, Set<String> distant, boolean isOnBridge) {
+        here.set(
+                0,
+                composed(
+                        APP,
+                        project + "-app-1",
+                        "app",
+                        new ComposeProject(project, "app", neighbours, distant, isOnBridge)));
+    }
+
+    private static ComposeProject replicaOf(String project, String service) {
+        return new ComposeProject(project, service, Set.of(), Set.of(), false);
+    }
+
     /// Nodes of all later releases must read these names.
     @Test
     void theMarkerOfAServiceKeepsItsFormat() {
         List<String> names = List.of("chosen-name", "cache");
-        String marker =
-                ServiceMarker.encode(new ComposeProject("one", "cache", Set.of(), Set.of()), names);
+        String marker = ServiceMarker.encode(replicaOf("one", "cache"), names);
         assertEquals("7692c3ad-5e1ecee0.p.w.invalid", marker);
         assertEquals(ServiceMarker.hashed("one", "cache"), ServiceMarker.read(List.of(marker)));
     }
 
     @Test
     void aStableAddressStaysWithinTheClientsProject() {
-        here.set(
-                0,
-                composed(
-                        APP,
-                        "one-app-1",
-                        "app",
-                        new ComposeProject("one", "app", Set.of("cache"), Set.of())));
-        there.set(
-                0,
-                composed(
-                        "10.100.1.2",
-                        "two-cache-1",
-                        "cache",
-                        new ComposeProject("two", "cache", Set.of(), Set.of())));
+        setClient("one", Set.of("cache"), Set.of(), true);
+        there.set(0, composed("10.100.1.2", "two-cache-1", "cache", replicaOf("two", "cache")));
         var services = new StableServices(this, () -> {});
         assertEquals(List.of(), services.find(List.of(IpAddress.parse(APP)), "cache").selected());
         assertEquals(
@@ -584,43 +575,17 @@ class ResolverTest implements Resolver.Directory {
     })
     void aServiceOfTheClientsProjectOnAnotherHostComesFirst(
             String project, String distant, String expected) {
-        here.set(
-                0,
-                composed(
-                        APP,
-                        project + "-app-1",
-                        "app",
-                        new ComposeProject(
-                                project,
-                                "app",
-                                Set.of(),
-                                distant == null ? null : Set.of(distant))));
+        setClient(project, Set.of(), distant == null ? Set.of() : Set.of(distant), distant != null);
         there.clear();
-        there.add(
-                composed(
-                        "10.100.1.2",
-                        "one-cache-1",
-                        "cache",
-                        new ComposeProject("one", "cache", Set.of(), null)));
-        there.add(
-                composed(
-                        "10.100.1.9",
-                        "two-cache-1",
-                        "cache",
-                        new ComposeProject("two", "cache", Set.of(), null)));
+        there.add(composed("10.100.1.2", "one-cache-1", "cache", replicaOf("one", "cache")));
+        there.add(composed("10.100.1.9", "two-cache-1", "cache", replicaOf("two", "cache")));
         assertEquals(Set.of(expected.split(" ")), Set.of(resolve("cache", "A").split("[ ,]+")));
     }
 
     @ParameterizedTest
     @CsvSource({"shop-web-2, shop, web", "chosen-name, shop, web", "shop-web-2, '', "})
     void theServiceOfAContainerIsKnownOnOtherNodes(String title, String project, String expected) {
-        there.set(
-                0,
-                composed(
-                        "10.100.1.2",
-                        title,
-                        "web",
-                        new ComposeProject(project, "web", Set.of(), null)));
+        there.set(0, composed("10.100.1.2", title, "web", replicaOf(project, "web")));
         assertEquals(expected, table().serviceOf(IpAddress.parse("10.100.1.2")));
     }
 }
