@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
 /// Keeps an agent that has just started from replacing good rules with outdated knowledge. Such an
@@ -32,14 +33,17 @@ record CatchUp(boolean knowsAllNames, Predicate<IpAddress> isCertain) {
     /// An uncertain replica gets connections only if it already did, or if there is no other.
     ///
     /// @param before the replicas in the current rule; null if the name has no rule
-    Services.Replicas correct(Services.Replicas found, @Nullable List<IpAddress> before) {
+    Services.Replicas correct(
+            Services.Replicas found, @Nullable List<IpAddress> before, OverlayNetwork overlay) {
         List<IpAddress> previous = Objects.requireNonNullElse(before, List.of());
-        List<IpAddress> selected =
-                Stream.concat(
-                                found.selected().stream().filter(isCertain),
-                                previous.stream().filter(isCertain.negate()))
-                        .sorted()
-                        .toList();
+        List<IpAddress> certain = found.selected().stream().filter(isCertain).toList();
+        List<IpAddress> kept = previous.stream().filter(isCertain.negate()).toList();
+        List<IpAddress> selected = Stream.concat(certain.stream(), kept.stream()).sorted().toList();
+        if (selected.stream().map(overlay::around).distinct().count() > 1) {
+            // A rule serves one network. Only all names together show which network that is.
+            selected = knowsAllNames ? certain : kept;
+        }
+
         if (selected.isEmpty() && !found.selected().isEmpty()) {
             // A dead node's replica may have displaced one that is not ready.
             selected = previous.isEmpty() ? found.selected() : previous;

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,16 +36,34 @@ final class StableClient {
         /// The replicas in the rules that were last loaded; null until the name has had a rule.
         @Nullable List<IpAddress> replicas;
 
-        /// The replicas to which flows may lead; null after a start, when that is unknown.
-        @Nullable Set<IpAddress> withFlows;
+        /// The replicas to which flows may lead.
+        private final Set<IpAddress> withFlows = new HashSet<>();
 
-        Name(
-                IpAddress address,
-                @Nullable List<IpAddress> replicas,
-                @Nullable Set<IpAddress> withFlows) {
+        /// Whether flows from before the agent's start may lead to further replicas.
+        private boolean hasUnknownFlows;
+
+        Name(IpAddress address) {
             this.address = address;
-            this.replicas = replicas;
-            this.withFlows = withFlows;
+        }
+
+        static Name restore(StableFile.Rule rule) {
+            var name = new Name(rule.address());
+            name.replicas = rule.replicas();
+            name.hasUnknownFlows = true;
+            return name;
+        }
+
+        boolean mustMoveFlows(Set<IpAddress> serving, CatchUp catchUp) {
+            return hasUnknownFlows ? catchUp.knowsAllNames() : !serving.containsAll(withFlows);
+        }
+
+        void applied(Services.Replicas loaded, boolean flowsMoved) {
+            replicas = loaded.selected();
+            if (flowsMoved) {
+                hasUnknownFlows = false;
+                withFlows.clear();
+            }
+            withFlows.addAll(loaded.serving());
         }
     }
 
@@ -66,11 +85,7 @@ final class StableClient {
         var client = new StableClient();
         client.paths.addAll(entry.paths());
         client.namespace = entry.namespace();
-        entry.names()
-                .forEach(
-                        (name, rule) ->
-                                client.names.put(
-                                        name, new Name(rule.address(), rule.replicas(), null)));
+        entry.names().forEach((name, rule) -> client.names.put(name, Name.restore(rule)));
         return client;
     }
 
@@ -150,7 +165,7 @@ final class StableClient {
                 address =
                         IpAddress.v4((int) StableRules.RANGE.address().low() | (hash++ & 0xffffff));
             } while (taken.contains(address));
-            names.put(name, new Name(address, null, Set.of()));
+            names.put(name, new Name(address));
         }
         return names.containsKey(name);
     }
@@ -180,14 +195,13 @@ final class StableClient {
         Map<IpAddress, Set<IpAddress>> keepFlows = new HashMap<>();
         for (String text : own.isEmpty() ? Set.<String>of() : names.keySet()) {
             Name name = Objects.requireNonNull(names.get(text));
-            Services.Replicas replicas = catchUp.correct(services.find(own, text), name.replicas);
+            Services.Replicas replicas =
+                    catchUp.correct(services.find(own, text), name.replicas, overlay);
             planned.put(text, replicas);
             translations.add(
                     new StableRules.Translation(
                             name.address, source(own, replicas, overlay), replicas.selected()));
-            if (name.withFlows == null
-                    ? catchUp.knowsAllNames()
-                    : !replicas.serving().containsAll(name.withFlows)) {
+            if (name.mustMoveFlows(replicas.serving(), catchUp)) {
                 keepFlows.put(name.address, replicas.serving());
             }
         }
@@ -218,12 +232,9 @@ final class StableClient {
         plan.replicas.forEach(
                 (text, replicas) -> {
                     Name name = Objects.requireNonNull(names.get(text));
-                    name.replicas = replicas.selected();
-                    if (plan.update.keepFlows().containsKey(name.address)
-                            ? flowsMoved
-                            : name.withFlows != null) {
-                        name.withFlows = replicas.serving();
-                    }
+                    name.applied(
+                            replicas,
+                            flowsMoved && plan.update.keepFlows().containsKey(name.address));
                 });
     }
 

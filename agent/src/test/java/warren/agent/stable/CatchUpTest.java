@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
 final class CatchUpTest {
@@ -28,9 +29,26 @@ final class CatchUpTest {
         var catchUp = new CatchUp(true, it -> !addresses("89").contains(it));
         Services.Replicas replicas =
                 catchUp.correct(
-                        new Services.Replicas(addresses(found), Set.of()), addresses(before));
+                        new Services.Replicas(addresses(found), Set.of()),
+                        addresses(before),
+                        OverlayNetwork.DEFAULT);
         assertEquals(
                 new Services.Replicas(addresses(expected), Set.copyOf(addresses(expected))),
                 replicas);
+    }
+
+    /// A rule has one source address, which works on only one network.
+    @ParameterizedTest
+    @CsvSource({"false, 10.100.0.9", "true, 10.100.200.2"})
+    void theReplicasOfTwoNetworksAreNeverMixed(boolean knowsAllNames, String expected) {
+        IpAddress remote = IpAddress.parse("10.100.0.9");
+        IpAddress local = IpAddress.parse("10.100.200.2");
+        Services.Replicas replicas =
+                new CatchUp(knowsAllNames, local::equals)
+                        .correct(
+                                new Services.Replicas(List.of(local), Set.of(local)),
+                                List.of(remote),
+                                OverlayNetwork.DEFAULT);
+        assertEquals(List.of(IpAddress.parse(expected)), replicas.selected());
     }
 }
