@@ -49,7 +49,7 @@ final class LocalSource {
         if (!tester.exists(source)) {
             return WhyReport.failure(PathProblems.missing(source));
         }
-        ConnectionResolver.Destinations found = resolver.resolve(source, service);
+        Destinations found = resolver.resolve(source, service);
         List<WhyReport> parts =
                 new ArrayList<>(found.notes().stream().map(WhyReport::note).toList());
         List<Connection> connections =
@@ -59,7 +59,10 @@ final class LocalSource {
         String name = found.dnsName();
         take(source, connections.size(), forMember);
         // As for an application, the DNS response waits until access rules admit the source.
-        Diagnosis dns = client == null || name == null ? null : checkDns(source, client, name);
+        Diagnosis dns =
+                client == null || name == null
+                        ? null
+                        : checkDns(source, client, name, service.stable());
         List<WhyReport> results =
                 tryAll(connections, connections.size() == 1 ? _ -> true : toPausedReplica());
 
@@ -117,7 +120,10 @@ final class LocalSource {
     }
 
     /// Null if the container can resolve the name.
-    private @Nullable Diagnosis checkDns(Target source, Container client, String name) {
+    ///
+    /// @param service see [Service#stable]
+    private @Nullable Diagnosis checkDns(
+            Target source, Container client, String name, @Nullable String service) {
         List<IpAddress> servers = resolver.filesOf(source).servers();
         if (!servers.isEmpty() && servers.stream().noneMatch(this::mayAskWarren)) {
             return PathProblems.otherResolver(source, servers.getFirst());
@@ -129,7 +135,7 @@ final class LocalSource {
         if (failure == null) {
             return null;
         }
-        String service = Names.stableService(name);
+
         return service != null
                         && names.queryFailure(client, service + "." + Names.DOMAIN, DnsQuery.A)
                                 == null

@@ -51,7 +51,7 @@ public final class PathExplainer {
         Service service = Service.parse(request.to(), targets);
         String name = service.name();
         List<Target> destinations = targets.find(name);
-        String stable = Names.stableService(name);
+        String stable = service.stable();
         Placements.Found placed = Placements.Found.NOTHING;
         // A name that no node knows may still be a link that only the source has.
         if (destinations.isEmpty() && resolver.inSource(first, service) == null) {

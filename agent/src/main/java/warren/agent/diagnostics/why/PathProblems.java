@@ -92,8 +92,7 @@ public final class PathProblems {
         return (names.size() == 1 ? "the network " : "the networks ") + String.join(", ", names);
     }
 
-    /// @param service the name that also covers the client's other replicas; null if the client is
-    /// a node
+    /// @param service the name that also covers the client's other replicas; null for a node
     static Diagnosis denied(
             String target, AccessRule rule, String client, Ports ports, @Nullable String service) {
         Diagnosis denied = refusal(target, rule, client, ports);

@@ -4,7 +4,6 @@ package warren.agent.diagnostics.why;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import warren.agent.names.Names;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
@@ -15,7 +14,7 @@ record RemoteSource(WhyRequests requests, ConnectionResolver resolver, PortCheck
     WhyReport test(Member node, Target source, Service service) throws IOException {
         String name = source.nodeName();
         if (!node.record().supports(Capability.CONNECTION_TESTS)) {
-            String stable = Names.stableService(service.name());
+            String stable = service.stable();
             if (stable != null) { // both features came with the same release
                 throw Refusal.of(
                         name
@@ -46,7 +45,7 @@ record RemoteSource(WhyRequests requests, ConnectionResolver resolver, PortCheck
             String reason,
             Replicas.Work<Connection, PathInspection> paths)
             throws IOException {
-        ConnectionResolver.Destinations found = resolver.resolve(source, service);
+        Destinations found = resolver.resolve(source, service);
         List<WhyReport> parts =
                 new ArrayList<>(found.notes().stream().map(WhyReport::note).toList());
         List<Connection> connections =

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
 import warren.agent.names.Names;
 import warren.agent.problem.Refusal;
@@ -12,12 +13,18 @@ import warren.control.RefusedException;
 import warren.control.text.NameText;
 
 /// A destination as the user has named it, and the port that the user asks about.
-record Service(String name, Ports ports) {
+///
+/// @param stable the `NAME` of `NAME.vip.warren.internal`; null for any other destination
+record Service(String name, Ports ports, @Nullable String stable) {
     private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+))(:[^:/]*)(/.*)?");
 
     private static final Pattern URL =
             Pattern.compile(
                     "(?<scheme>[A-Za-z][A-Za-z0-9+.:-]{0,63})://(?:[^/]*@)?(?<host>\\[[0-9A-Fa-f:.]+]|[\\w.-]*)(?<port>:[0-9]+)?");
+
+    Service(String name, Ports ports) {
+        this(name, ports, Names.stableService(name));
+    }
 
     /// Splits `NAME:PORT[/udp]`, unless all of it is a name. The default protocol is TCP.
     static Service parse(String wanted, TargetResolver targets) throws RefusedException {
@@ -78,6 +85,11 @@ record Service(String name, Ports ports) {
 
     Service named(String other) {
         return new Service(other, ports);
+    }
+
+    /// The name without `.vip` and the domain.
+    String baseName() {
+        return stable == null ? NameText.plain(name) : stable;
     }
 
     /// Whether the name ends with the overlay's domain.

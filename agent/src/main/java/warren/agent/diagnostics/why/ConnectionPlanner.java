@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import warren.agent.container.Ports;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.map.LiveMap;
+import warren.agent.map.NetworkMap;
+import warren.agent.names.Names;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeAddress;
+import warren.control.ContainerStatus;
+import warren.control.MalformedJsonException;
+import warren.control.MemberQuestion;
+import warren.control.Message;
+import warren.control.api.Diagnosis;
+import warren.net.IpAddress;
+
+/// Chooses the addresses and the network of a connection between two known ends. Thread-safe.
+record ConnectionPlanner(
+        LiveMap map, Names names, TargetResolver targets, DiagnosticClient client) {
+    List<Connection> connections(Target source, List<Target> found, Service service) {
+        List<IpAddress> own = targets.addressesOf(source);
+        return found.stream().map(it -> connection(source, own, it, service.ports())).toList();
+    }
+
+    /// The connections that the source cannot make, because it shares no network with the target.
+    List<Connection> isolated(Target source, List<Target> found, Service service) {
+        return connections(source, found, service).stream()
+                .filter(it -> it.isolation() != null)
+                .toList();
+    }
+
+    /// @param own all addresses of the source
+    private Connection connection(Target from, List<IpAddress> own, Target target, Ports ports) {
+        NetworkMap now = map.get();
+        boolean toAgent = from.isNode() && target.isNode() && ports.first() == 0;
+        Target to = toAgent ? targets.node(target.node()) : withOverlayAddress(target);
+        IpAddress address = Objects.requireNonNullElse(to.address(), targets.tunnelAddress(to));
+        if (now.ipv4(address) == null) {
+            return new Connection(from, to, address, null, ports, null, null);
+        }
+        ContainerNetwork network = targets.network(address);
+        IpAddress shared =
+                own.stream()
+                        .filter(it -> targets.network(it).equals(network))
+                        .findFirst()
+                        .orElse(null);
+        boolean connected = from.isNode() ? network.isCommon() : shared != null;
+        return new Connection(
+                shared == null ? from : from.at(shared),
+                to,
+                address,
+                address.isV4() ? NodeAddress.container(now.cluster().id(), address) : null,
+                ports,
+                names.title(network),
+                connected ? null : isolation(from, own, to, address));
+    }
+
+    private Diagnosis isolation(Target from, List<IpAddress> own, Target to, IpAddress address) {
+        NetworkMap now = map.get();
+        Diagnosis isolated =
+                PathProblems.isolated(
+                        from,
+                        targets.networksOf(from),
+                        to,
+                        names.title(targets.network(address)),
+                        targets.networksOf(to),
+                        own.stream().anyMatch(it -> now.device(it) != null));
+        return names.withRules().contains(now.ipv4(address))
+                ? isolated.because(
+                        to.name() + " also has an access rule, which must admit the client too")
+                : isolated;
+    }
+
+    /// Containers reach a node at its address in the overlay network. The node publishes that
+    /// address under its name, unless one of its containers has taken the name.
+    private Target withOverlayAddress(Target target) {
+        if (target.address() != null) {
+            return target;
+        }
+        Member peer = target.node();
+        Optional<IpAddress> address =
+                peer == null
+                        ? Optional.ofNullable(map.get().local().addresses().host())
+                        : names.viewOf(List.of()).nodes(target.name()).stream()
+                                .filter(it -> targets.owns(peer, it))
+                                .findFirst()
+                                .or(() -> askAddress(peer));
+        return target.at(address.orElse(targets.tunnelAddress(target)));
+    }
+
+    private Optional<IpAddress> askAddress(Member peer) {
+        var echo = MemberQuestion.about(MemberQuestion.Ask.ECHO, "", null);
+        byte[] response = client.request(peer, echo, DiagnosticClient.REQUEST_TIMEOUT);
+        try {
+            String text =
+                    response == null ? "" : Message.read(ContainerStatus.class, response).address();
+            return Optional.ofNullable(TargetResolver.parse(text))
+                    .filter(it -> targets.owns(peer, it));
+        } catch (MalformedJsonException _) {
+            return Optional.empty();
+        }
+    }
+}
