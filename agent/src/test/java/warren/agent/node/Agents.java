@@ -34,6 +34,7 @@ import warren.agent.config.AgentConfig;
 import warren.agent.dns.DnsQuery;
 import warren.agent.host.MemoryDns;
 import warren.agent.host.MemoryHost;
+import warren.agent.host.MemoryInternet;
 import warren.agent.host.MemoryNetwork;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.names.Dns;
@@ -113,6 +114,20 @@ final class Agents implements AutoCloseable {
         Agent agent = new Agent(name);
         agent.join(member.daemon.call(Routes.TOKEN).token());
         return agent;
+    }
+
+    /// Adds a machine that is no member yet, and connects it to the internet.
+    Agent host(String name, MemoryInternet internet, MemoryInternet.Uplink uplink) {
+        Agent agent = new Agent(name);
+        internet.connect(agent.host, uplink);
+        return agent;
+    }
+
+    /// Gives every agent a container; see [Agent#attach()].
+    void attachAll() throws IOException {
+        for (Agent agent : all) {
+            agent.attach();
+        }
     }
 
     Agent joinEphemeral(String name, Agent member, Duration forgetAfter) throws IOException {

@@ -52,14 +52,12 @@ class DiagnosticsTest {
 
     @BeforeEach
     void threeNodesWithAContainerEach() throws IOException {
-        agents = new Agents(directory, 7);
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
         a = agents.init("a");
         b = agents.join("b", a);
         c = agents.join("c", a);
         agents.pass(Duration.ofSeconds(5));
-        for (Agents.Agent each : agents.all()) {
-            each.attach();
-        }
+        agents.attachAll();
         agents.settle();
         agents.pass(Duration.ofSeconds(20));
     }

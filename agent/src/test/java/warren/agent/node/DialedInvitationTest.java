@@ -20,7 +20,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.Agent;
 import warren.agent.host.MemoryInternet;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.FastCurves;
@@ -54,20 +53,14 @@ final class DialedInvitationTest {
             throws IOException {
         agents = new Agents(directory, seed);
         internet = agents.network().useInternet();
-        old = host("old", MemoryInternet.Uplink.PUBLIC);
-        b = host("b", MemoryInternet.Uplink.SYMMETRIC_NAT);
-        c = host("c", MemoryInternet.Uplink.SYMMETRIC_NAT);
-        server = host("server", MemoryInternet.Uplink.PUBLIC);
+        old = agents.host("old", internet, MemoryInternet.Uplink.PUBLIC);
+        b = agents.host("b", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
+        c = agents.host("c", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
+        server = agents.host("server", internet, MemoryInternet.Uplink.PUBLIC);
         old.daemon().init(new InitRequest("old", null, List.of()));
         join(b, invite(old).created().invitation());
         join(c, invite(old).created().invitation());
         pass(30);
-    }
-
-    private Agents.Agent host(String name, MemoryInternet.Uplink uplink) {
-        Agents.Agent agent = agents.new Agent(name);
-        internet.connect(agent.host(), uplink);
-        return agent;
     }
 
     private void pass(int seconds) {

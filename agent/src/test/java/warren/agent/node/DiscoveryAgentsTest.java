@@ -80,9 +80,7 @@ class DiscoveryAgentsTest {
         b = agents.join("b", proxy);
         c = agents.join("c", proxy);
         pass(10);
-        for (Agents.Agent each : agents.all()) {
-            each.attach();
-        }
+        agents.attachAll();
         pass(10);
     }
 

@@ -57,9 +57,7 @@ class KeyRotationAgentsTest {
         a = agents.init("a");
         b = agents.join("b", a);
         c = agents.join("c", a);
-        for (Agents.Agent each : agents.all()) {
-            each.attach();
-        }
+        agents.attachAll();
         agents.settle();
         agents.pass(Duration.ofSeconds(10));
         agents.network().blockTcp();

@@ -41,16 +41,10 @@ final class RestoredBackupTest {
 
     private final long seed = Long.getLong("warren.seed", 1);
     @AutoClose private Agents agents;
-    private MemoryInternet internet;
+
     private Agents.Agent hub;
     private Agents.Agent b;
     private Map<Path, byte[]> backup;
-
-    private Agents.Agent host(String name, MemoryInternet.Uplink uplink) {
-        Agents.Agent agent = agents.new Agent(name);
-        internet.connect(agent.host(), uplink);
-        return agent;
-    }
 
     private static Map<Path, byte[]> backUp(Agents.Agent node) throws IOException {
         Map<Path, byte[]> backup = new HashMap<>();
@@ -66,10 +60,10 @@ final class RestoredBackupTest {
     void threeNodesAndABackup(@TempDir(factory = Agents.InMemory.class) Path directory)
             throws IOException {
         agents = new Agents(directory, seed);
-        internet = agents.network().useInternet();
-        hub = host("hub", MemoryInternet.Uplink.PUBLIC);
-        b = host("b", MemoryInternet.Uplink.SYMMETRIC_NAT);
-        Agents.Agent c = host("c", MemoryInternet.Uplink.SYMMETRIC_NAT);
+        MemoryInternet internet = agents.network().useInternet();
+        hub = agents.host("hub", internet, MemoryInternet.Uplink.PUBLIC);
+        b = agents.host("b", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
+        Agents.Agent c = agents.host("c", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
         hub.daemon().init(new InitRequest("hub", null, List.of()));
         for (Agents.Agent each : List.of(b, c)) {
             each.join(

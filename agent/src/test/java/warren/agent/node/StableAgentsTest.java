@@ -57,9 +57,7 @@ class StableAgentsTest {
         b = agents.join("b", a);
         c = agents.join("c", a);
         agents.pass(Duration.ofSeconds(10));
-        for (Agents.Agent each : agents.all()) {
-            each.attach();
-        }
+        agents.attachAll();
         agents.pass(Duration.ofSeconds(70));
         kernel = a.host().openTranslator();
         setState(b, Readiness.READY);
