@@ -27,13 +27,7 @@ final class DrainScriptTest {
     @ValueSource(strings = {"sh", "busybox sh"})
     void passesOnReloadsAndReplacesTheStopSignal(String shell, @TempDir Path directory)
             throws IOException, InterruptedException {
-        Path script =
-                Files.writeString(
-                        directory.resolve("drain"),
-                        Manual.shellBlocks(
-                                        Manual.section(
-                                                "docs/guides/services.md", "Rolling updates"))
-                                .getFirst());
+        Path script = Files.writeString(directory.resolve("drain"), Manual.drainScript());
         // The tests may run under `nohup`, and a shell cannot trap a signal that it inherits as
         // ignored.
         List<String> line = new ArrayList<>(List.of("env", "--default-signal"));

@@ -60,6 +60,15 @@ final class Manual {
         return find("(?s)```sh\n(.*?)```", markdown);
     }
 
+    static List<String> nginxBlocks(String markdown) {
+        return find("(?s)```nginx\n(.*?)```", markdown);
+    }
+
+    /// The script `drain` of the guide to services.
+    static String drainScript() throws IOException {
+        return shellBlocks(section("docs/guides/services.md", "Rolling updates")).getFirst();
+    }
+
     /// The first group of each match.
     static List<String> find(String regex, String text) {
         return Pattern.compile(regex).matcher(text).results().map(it -> it.group(1)).toList();

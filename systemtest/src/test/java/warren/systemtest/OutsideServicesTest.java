@@ -102,9 +102,7 @@ final class OutsideServicesTest {
     void nginxOnTheHostFindsAServiceThatStartsLater() throws IOException {
         StandInImages.nginx(a);
         String location =
-                Manual.find(
-                                "(?s)```nginx\n(.*?)```",
-                                Manual.section("docs/guides/proxies.md", "A proxy on the host"))
+                Manual.nginxBlocks(Manual.section("docs/guides/proxies.md", "A proxy on the host"))
                         .getFirst();
         a.machine().write("/run/host.conf", "events {} http { server { " + location + " } }");
         a.machine()

@@ -339,13 +339,7 @@ final class ReplicatedServicesTest {
     @Test
     @Order(7)
     void theGuidesEntryPointStopsAServerGracefully() throws IOException {
-        a.machine()
-                .write(
-                        "/run/drain",
-                        Manual.shellBlocks(
-                                        Manual.section(
-                                                "docs/guides/services.md", "Rolling updates"))
-                                .getFirst());
+        a.machine().write("/run/drain", Manual.drainScript());
         String settings =
                 Manual.find(
                                 "(?s)```yaml\n(.*?)```",

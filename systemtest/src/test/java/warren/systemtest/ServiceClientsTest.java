@@ -74,21 +74,14 @@ final class ServiceClientsTest {
     @Test
     void rollingUpdatesLoseNoRequestOfNginxOrAJvm() throws IOException {
         for (Docker host : List.of(a, b)) {
-            host.machine()
-                    .write(
-                            "/run/drain",
-                            Manual.shellBlocks(
-                                            Manual.section(
-                                                    "docs/guides/services.md", "Rolling updates"))
-                                    .getFirst());
+            host.machine().write("/run/drain", Manual.drainScript());
         }
 
         a.machine()
                 .write(
                         "/run/nginx.conf",
                         "events {} http { server { "
-                                + Manual.find(
-                                                "(?s)```nginx\n(.*?)```",
+                                + Manual.nginxBlocks(
                                                 Manual.section("docs/guides/proxies.md", "nginx"))
                                         .getFirst()
                                 + " } }");
@@ -137,9 +130,7 @@ final class ServiceClientsTest {
     @Test
     void theGuidesUpstreamTriesThreeTimes() throws IOException {
         String upstream =
-                Manual.find(
-                                "(?s)```nginx\n(.*?)```",
-                                Manual.section("docs/guides/proxies.md", "nginx"))
+                Manual.nginxBlocks(Manual.section("docs/guides/proxies.md", "nginx"))
                         .getLast()
                         .replace("app.vip", "absent.vip");
         a.machine()

@@ -55,10 +55,7 @@ final class ShopStack implements AutoCloseable {
         StandInImages.traefik(cluster.onA, 2);
         StandInImages.nginx(cluster.onA);
         String settings =
-                Manual.find(
-                                "(?s)```nginx\n(.*?)```",
-                                Manual.section("docs/guides/proxies.md", "nginx"))
-                        .getFirst();
+                Manual.nginxBlocks(Manual.section("docs/guides/proxies.md", "nginx")).getFirst();
         cluster.a
                 .machine()
                 .write("/run/nginx.conf", "events {} http { server { " + settings + " } }");

@@ -100,9 +100,7 @@ public final class WebProxies {
         String root = Fixtures.path("debian-root", "trixie", "nginx-light");
         certificate(machine, Fixtures.path("debian-root", "trixie", "squid-openssl"), address);
         String location =
-                Manual.find(
-                                "(?s)```nginx\n(.*?)```",
-                                Manual.read(Manual.ROOT.resolve("docs/guides/connectivity.md")))
+                Manual.nginxBlocks(Manual.read(Manual.ROOT.resolve("docs/guides/connectivity.md")))
                         .getFirst();
         machine.write(
                 "/run/proxy/nginx.conf",
