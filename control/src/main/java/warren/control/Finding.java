@@ -8,7 +8,7 @@ import warren.control.text.Printable;
 ///
 /// @param code identifies the kind of problem, and is stable across releases
 /// @param command a shell command that applies the remedy, to be run as root on `node`; null if
-/// there is none
+///     there is none
 /// @param node the name of the node that has the problem; null for the node that reports it
 public record Finding(
         String code, String cause, String remedy, @Nullable String command, @Nullable String node)

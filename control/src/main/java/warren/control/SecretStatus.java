@@ -29,7 +29,7 @@ public record SecretStatus(
     ///
     /// @param ageSeconds how long the node has held the secret, at most since rotation was enabled
     /// @param dueInSeconds the time until it rotates, unless it has to wait or another node is
-    /// first
+    ///     first
     /// @param waiting what blocks a rotation, whether or not it is due
     public record Schedule(
             long intervalSeconds, long ageSeconds, long dueInSeconds, @Nullable String waiting) {}

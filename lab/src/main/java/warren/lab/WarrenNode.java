@@ -41,8 +41,7 @@ public final class WarrenNode {
     }
 
     /// Adds lines to the standard configuration, in place of earlier ones. The agent reads them
-    /// when
-    /// it starts.
+    /// when it starts.
     public void configure(String... lines) {
         machine.write("/etc/warren/agent.conf", CONFIGURATION + String.join("\n", lines) + "\n");
     }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// What gossip tells path discovery in a small cluster. Each node pings every other node every
-/// second
-/// or two through the tunnel. A member is alive while it answers, directly or through a third node.
+/// second or two through the tunnel. A member is alive while it answers, directly or through a
+/// third node.
 final class SimulatedGossip {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long SUSPECT_NANOS = 4 * SECOND;

@@ -13,7 +13,7 @@ public sealed interface GrantMessage {
     /// Replaces all grants of the holder.
     ///
     /// @param token the issuer's current one. It changes with each accepted request, so a delayed
-    /// request cannot undo a later one
+    ///     request cannot undo a later one
     /// @param inUse what the holder's ruleset may still admit
     record Request(long number, long token, Set<NamedAddress> wanted, Set<NamedAddress> inUse)
             implements GrantMessage {}

@@ -66,7 +66,7 @@ final class IssuedGrants {
     /// The grants whose address no longer has their name, by holder.
     ///
     /// @param holders the nodes that count. A forgotten node keeps its grants, because it may
-    /// return
+    ///     return
     Map<NodeId, Set<NamedAddress>> stale(Set<NamedAddress> names, Predicate<NodeId> holders) {
         Map<NodeId, Set<NamedAddress>> stale = new TreeMap<>();
         byHolder.forEach(

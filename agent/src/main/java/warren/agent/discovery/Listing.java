@@ -45,9 +45,8 @@ record Listing(
             ServedNetworks networks, List<Source> sources, NetworkMap map, DescriptionStore store) {
         List<Candidate> all = candidates(networks, sources, map, store);
         // A proxy cannot tell containers with the same configuration apart, so they count as
-        // replicas
-        // here even under different names. DNS has no such case, because its clients ask for a
-        // name.
+        // replicas here even under different names. DNS has no such case, because its clients ask
+        // for a name.
         Set<String> omitted =
                 new HashSet<>(superseded(all, EncodedDescription::configurationHash, it -> it));
         // Containers keep working while their agent is stopped, so they yield only to a replica

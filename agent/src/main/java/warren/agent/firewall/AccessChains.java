@@ -98,7 +98,7 @@ final class AccessChains {
     }
 
     /// @param refused the counters' initial values by link; null if the kernel has no named
-    /// counters
+    ///     counters
     /// @param labels whether the kernel has conntrack labels
     void addFilters(@Nullable Map<String, Long> refused, boolean labels) {
         if (filters.targets().isEmpty()) {

@@ -26,8 +26,7 @@ public interface AddressTranslator {
             boolean changed,
             Map<IpAddress, Set<IpAddress>> keepFlows) {}
 
-    /// @param onlyFlows whether the rules and routes are in place, and only the flows have not
-    /// moved
+    /// @param onlyFlows whether the rules and routes are in place, so that only the flows remain
     record Failure(String reason, boolean onlyFlows) {}
 
     /// Null if no namespace is at this [Container#netns].

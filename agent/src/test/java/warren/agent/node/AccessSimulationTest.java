@@ -29,8 +29,7 @@ import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// Whole agents under random starts, stops, address reuse, late names, agent stops and partitions.
-/// Their
-/// kernels are checked after each change of a ruleset, and every 100 ms.
+/// Their kernels are checked after each change of a ruleset, and every 100 ms.
 @ExtendWith(FastCurves.class)
 class AccessSimulationTest {
     private static final long SEED = Long.getLong("warren.seed", 1);

@@ -94,7 +94,7 @@ final class JudgesTest {
     }
 
     /// @param results one attempt every 10 s, `+` if it passed; the last one must complete the
-    /// check
+    ///     check
     private static String traffic(boolean required, String results) {
         return traffic(new Timeline(required, 30, 20, 0), results);
     }

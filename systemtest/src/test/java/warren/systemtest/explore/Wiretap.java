@@ -8,8 +8,7 @@ import warren.lab.Lan;
 /// on the node's switch port, ahead of any injected filter.
 final class Wiretap {
     /// The offset of 160 bytes lies behind all headers, even with VXLAN. A trusting host whose
-    /// VXLAN
-    /// port is closed, as after a reboot, quotes each packet to its sender in an ICMP error.
+    /// VXLAN port is closed, as after a reboot, quotes each packet to its sender in an ICMP error.
     private static final String RULES =
             """
             table bridge wiretap {

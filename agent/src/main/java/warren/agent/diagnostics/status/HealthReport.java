@@ -33,8 +33,7 @@ public record HealthReport(
     /// @param relayed the names of the peers that answer through a relay
     /// @param clones finds a clone at either end of the path to a peer. The checks report it too
     /// @param mayHaveExpired whether this node is ephemeral, and has been out of contact for so
-    /// long
-    ///     that it may have expired
+    ///     long that it may have expired
     static HealthReport of(
             List<CheckResult> checks,
             Connections connections,
