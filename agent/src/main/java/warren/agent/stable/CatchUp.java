@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
@@ -30,12 +31,21 @@ record CatchUp(boolean knowsAllNames, Predicate<IpAddress> isCertain) {
                 });
     }
 
-    /// An uncertain replica gets connections only if it already did, or if there is no other.
+    /// An uncertain replica gets connections only if it already did, or if there is no other. All
+    /// selected replicas are on one of the client's networks.
     ///
     /// @param before the replicas in the current rule; null if the name has no rule
+    /// @param client the client's own addresses
     Services.Replicas correct(
-            Services.Replicas found, @Nullable List<IpAddress> before, OverlayNetwork overlay) {
-        List<IpAddress> previous = Objects.requireNonNullElse(before, List.of());
+            Services.Replicas found,
+            @Nullable List<IpAddress> before,
+            List<IpAddress> client,
+            OverlayNetwork overlay) {
+        List<ContainerNetwork> networks = client.stream().map(overlay::around).toList();
+        List<IpAddress> previous =
+                Objects.requireNonNullElse(before, List.<IpAddress>of()).stream()
+                        .filter(it -> networks.contains(overlay.around(it)))
+                        .toList();
         List<IpAddress> certain = found.selected().stream().filter(isCertain).toList();
         List<IpAddress> kept = previous.stream().filter(isCertain.negate()).toList();
         List<IpAddress> selected = Stream.concat(certain.stream(), kept.stream()).sorted().toList();

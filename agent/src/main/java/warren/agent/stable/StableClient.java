@@ -196,7 +196,7 @@ final class StableClient {
         for (String text : own.isEmpty() ? Set.<String>of() : names.keySet()) {
             Name name = Objects.requireNonNull(names.get(text));
             Services.Replicas replicas =
-                    catchUp.correct(services.find(own, text), name.replicas, overlay);
+                    catchUp.correct(services.find(own, text), name.replicas, own, overlay);
             planned.put(text, replicas);
             translations.add(
                     new StableRules.Translation(

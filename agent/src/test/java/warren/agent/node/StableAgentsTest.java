@@ -149,6 +149,21 @@ class StableAgentsTest {
     }
 
     @Test
+    void aReplicaThatCameAndWentWhileFlowsCouldNotMoveLosesItsFlows() throws IOException {
+        resolve();
+        kernel.cannotMoveFlows = true;
+        setState(b, Readiness.UNHEALTHY);
+        setState(a, Readiness.READY);
+        setState(a, Readiness.UNHEALTHY);
+        setState(b, Readiness.READY);
+
+        kernel.keptFlows.clear();
+        kernel.cannotMoveFlows = false;
+        agents.pass(Duration.ofSeconds(3));
+        assertEquals(List.of(Set.of(b.container(), c.container())), kernel.keptFlows);
+    }
+
+    @Test
     void whyListsTheReplicasThatTheAddressLeavesOut() throws IOException {
         setState(b, Readiness.STOPPING);
         NameView view = a.components().dataPlane.names.viewOf(List.of(a.container()));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.cluster.node.OverlayNetwork;
@@ -31,6 +32,7 @@ final class CatchUpTest {
                 catchUp.correct(
                         new Services.Replicas(addresses(found), Set.of()),
                         addresses(before),
+                        addresses("3"),
                         OverlayNetwork.DEFAULT);
         assertEquals(
                 new Services.Replicas(addresses(expected), Set.copyOf(addresses(expected))),
@@ -39,8 +41,13 @@ final class CatchUpTest {
 
     /// A rule has one source address, which works on only one network.
     @ParameterizedTest
-    @CsvSource({"false, 10.100.0.9", "true, 10.100.200.2"})
-    void theReplicasOfTwoNetworksAreNeverMixed(boolean knowsAllNames, String expected) {
+    @CsvSource({
+        "false, 10.100.0.3 10.100.200.3, 10.100.0.9",
+        "true, 10.100.0.3 10.100.200.3, 10.100.200.2",
+        "false, 10.100.200.3, 10.100.200.2" // the client has left the earlier replica's network
+    })
+    void theReplicasOfTwoNetworksAreNeverMixed(
+            boolean knowsAllNames, String client, String expected) {
         IpAddress remote = IpAddress.parse("10.100.0.9");
         IpAddress local = IpAddress.parse("10.100.200.2");
         Services.Replicas replicas =
@@ -48,6 +55,7 @@ final class CatchUpTest {
                         .correct(
                                 new Services.Replicas(List.of(local), Set.of(local)),
                                 List.of(remote),
+                                Stream.of(client.split(" ")).map(IpAddress::parse).toList(),
                                 OverlayNetwork.DEFAULT);
         assertEquals(List.of(IpAddress.parse(expected)), replicas.selected());
     }
