@@ -9,7 +9,7 @@ import java.util.Set;
 /// @param service empty if the container is no replica of a service, as after `docker compose run`
 /// @param neighbours the project's services on this host that share an ordinary Docker network with
 ///     the container
-/// @param distant the project's other services on this host
+/// @param distant the project's other services on this host; empty unless `isOnBridge`
 /// @param isOnBridge whether the container is on an ordinary Docker network
 public record ComposeProject(
         String name,
@@ -21,7 +21,7 @@ public record ComposeProject(
 
     public ComposeProject {
         neighbours = Set.copyOf(neighbours);
-        distant = Set.copyOf(distant);
+        distant = isOnBridge ? Set.copyOf(distant) : Set.of();
     }
 
     /// Whether the name never leads to another project's service, for this container.

@@ -91,7 +91,7 @@ final class DockerNames {
                 labels.project().toLowerCase(Locale.ROOT),
                 labels.service().toLowerCase(Locale.ROOT),
                 neighbours,
-                bridges.isEmpty() ? Set.of() : distant,
+                distant,
                 !bridges.isEmpty());
     }
 

@@ -257,11 +257,11 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     }
 
     @Override
-    public void supersede(NodeRecord earlier) {
+    public void supersede(NodeRecord held) {
         NodeRecord own = gossip.view().own();
         try {
-            if (earlier.replaces(own)) {
-                NodeRecord _ = gossip.recordAbove(earlier.sequence());
+            if (held.replaces(own)) {
+                NodeRecord _ = gossip.recordAbove(held.sequence());
             }
         } catch (IOException e) { // the member shows the record again with its next attempt
             LOG.log(Level.WARNING, "record not renewed reason={0}", e.getMessage());

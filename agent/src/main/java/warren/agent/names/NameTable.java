@@ -174,13 +174,13 @@ final class NameTable {
                                         it ->
                                                 counts(it, client.matches())
                                                         && service.equals(it.service()));
-        ServiceId limit = ownServices.limit(name, client.names(), client.address(), isRunning);
-        if (limit == null) {
+        ServiceId own = ownServices.limitedTo(name, client.names(), client.address(), isRunning);
+        if (own == null) {
             return toReplicas(entries, name, client.matches(), withNodes);
         }
 
         return toReplicas(
-                entries.stream().filter(it -> !limit.isNamesakeOf(it.service())).toList(),
+                entries.stream().filter(it -> !own.isNamesakeOf(it.service())).toList(),
                 name,
                 client.matches(),
                 false);

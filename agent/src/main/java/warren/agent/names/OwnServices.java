@@ -26,7 +26,7 @@ final class OwnServices {
     ///
     /// @param client null unless the client is a container
     /// @param isRunning whether the client can see a replica of a service
-    @Nullable ServiceId limit(
+    @Nullable ServiceId limitedTo(
             String name,
             ContainerNames names,
             @Nullable IpAddress client,

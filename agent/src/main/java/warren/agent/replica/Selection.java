@@ -30,7 +30,7 @@ public enum Selection {
     /// Like [#ALL], with the replicas on unreachable nodes. Only diagnostics use this selection.
     EVERY;
 
-    /// The selection for a stable address, which never leads a replica to its starting peers.
+    /// The same selection, but a client that is a replica does not see its starting peers.
     public Selection withoutPeers() {
         return this == BEST_AND_PEERS ? BEST : this;
     }

@@ -17,8 +17,7 @@ import warren.control.api.Remedy;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
 
-/// Decides which connections a source would make for a name: to which replicas, and on which
-/// network. Thread-safe.
+/// Decides where a name leads for one source, and explains a name that leads nowhere. Thread-safe.
 ///
 /// @param files finds the files of a container on this node, by its name
 public record ConnectionResolver(
@@ -115,7 +114,9 @@ public record ConnectionResolver(
         String wanted = service.name();
         IpAddress pinned = filesOf(source).lookUp(wanted);
         if (pinned == null) {
-            return source.isNode() ? null : new DnsDestinations(planner()).resolve(source, service);
+            return source.isNode()
+                    ? null
+                    : new DnsLookup(names, targets, planner()).resolve(source, service);
         }
         String note =
                 "/etc/hosts in %s gives %s the address %s".formatted(source.name(), wanted, pinned);

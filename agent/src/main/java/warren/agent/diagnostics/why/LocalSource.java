@@ -121,9 +121,9 @@ final class LocalSource {
 
     /// Null if the container can resolve the name.
     ///
-    /// @param service see [Service#stable]
+    /// @param stable see [Service#stable]
     private @Nullable Diagnosis checkDns(
-            Target source, Container client, String name, @Nullable String service) {
+            Target source, Container client, String name, @Nullable String stable) {
         List<IpAddress> servers = resolver.filesOf(source).servers();
         if (!servers.isEmpty() && servers.stream().noneMatch(this::mayAskWarren)) {
             return PathProblems.otherResolver(source, servers.getFirst());
@@ -136,10 +136,10 @@ final class LocalSource {
             return null;
         }
 
-        return service != null
-                        && names.queryFailure(client, service + "." + Names.DOMAIN, DnsQuery.A)
+        return stable != null
+                        && names.queryFailure(client, stable + "." + Names.DOMAIN, DnsQuery.A)
                                 == null
-                ? PathProblems.noStableAddress(source, service)
+                ? PathProblems.noStableAddress(source, stable)
                 : PathProblems.unresolved(source, name, failure);
     }
 

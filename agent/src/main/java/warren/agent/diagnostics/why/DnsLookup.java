@@ -16,10 +16,10 @@ import warren.control.text.NameText;
 import warren.net.IpAddress;
 
 /// Finds what DNS gives a container for a name, and explains names that cannot work. Thread-safe.
-record DnsDestinations(ConnectionPlanner planner) {
+record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner) {
     /// Null if DNS does not have the name.
     @Nullable Destinations resolve(Target source, Service service) throws RefusedException {
-        NameView view = planner.names().viewOf(planner.targets().addressesOf(source));
+        NameView view = names.viewOf(targets.addressesOf(source));
         for (String name : NameText.spellings(service.name())) {
             if (!service.isFullName() && view.isEngineName(name)) {
                 return Destinations.outside(
@@ -37,7 +37,7 @@ record DnsDestinations(ConnectionPlanner planner) {
                                 "if both are replicas of one service that stores no data, give the projects the same name")
                         .exception();
             }
-            List<Target> replicas = planner.targets().replicasAt(view.replicas(name), name);
+            List<Target> replicas = targets.replicasAt(view.replicas(name), name);
             if (replicas.isEmpty()) {
                 continue;
             }
