@@ -20,11 +20,16 @@ final class CheckPace {
     /// Enough to find heavy loss on two endpoints. After that, checks get one packet a second.
     private static final int BUDGET = 400;
 
+    /// How many checks must pass at once, without a sign of loss in between, to show that heavy
+    /// loss is over.
+    private static final int CLEAN_CHECKS = 3;
+
     private TokenBucket budget = new TokenBucket(BUDGET, Timings.PEER_BUDGET_REFILL);
 
     /// The length of a round, in multiples of [Timings#CHECK_ROUND].
     private int slowdown = 1;
 
+    private int awaitedCleanChecks;
     private int ticks;
     private boolean answered;
     private PathTime lastRoundAt;
@@ -62,6 +67,7 @@ final class CheckPace {
         }
         if (check.showsLoss()) {
             lossyUntil = now.plus(Timings.CONGESTION_MEMORY);
+            awaitedCleanChecks = 0;
         }
         if (slowdown >= CONGESTED_SLOWDOWN) {
             lateUntil = now.plus(Timings.CONGESTION_MEMORY);
@@ -69,13 +75,27 @@ final class CheckPace {
         return true;
     }
 
-    /// Restores the budget that a fault has used up, so that the next fault is found in time.
+    /// Notes that a report of heavy loss has ended. An overloaded link also lets a check pass now
+    /// and then, so the budget returns only after [#CLEAN_CHECKS].
     void faultEnded() {
-        budget = new TokenBucket(BUDGET, Timings.PEER_BUDGET_REFILL);
+        awaitedCleanChecks = CLEAN_CHECKS;
+    }
+
+    /// Notes that a check has passed with its first ping. Restores the budget that a fault has used
+    /// up, so that the next fault is found in time.
+    void passedAtOnce() {
+        if (awaitedCleanChecks > 0 && --awaitedCleanChecks == 0) {
+            budget = new TokenBucket(BUDGET, Timings.PEER_BUDGET_REFILL);
+        }
     }
 
     boolean isCongested(PathTime now) {
         return now.isBefore(lossyUntil) || isLate(now);
+    }
+
+    /// Whether the path is congested, and its checks have used up their budget.
+    boolean isExhausted(PathTime now) {
+        return isCongested(now) && !budget.take(0, now.nanos());
     }
 
     /// Whether a reply has lately taken more than a second.
@@ -91,7 +111,7 @@ final class CheckPace {
     /// lossy but not late, a check without a budget waits only while large packets pass. Otherwise
     /// it continues without bursts, so that a fault on that path is still found in time.
     @Nullable Round affordableRound(TunnelCheck check, PathTime now) {
-        if (!isCongested(now) || budget.take(0, now.nanos())) {
+        if (!isExhausted(now)) {
             return check.plan();
         }
         boolean waits = check.hasFreshLargeReply() || isLate(now);

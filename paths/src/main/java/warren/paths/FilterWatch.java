@@ -14,11 +14,16 @@ final class FilterWatch {
     /// All of these must be answered, so that a path with heavy loss does not pass by chance.
     private static final int DATA_PROBES = 8;
 
+    /// How much less often a peer is tested once congestion has used up its [CheckPace] budget. At
+    /// full speed, the tests of many peers together keep a narrow link overloaded.
+    private static final int CONGESTED_SLOWDOWN = 4;
+
     private final PathRequests requests;
     private final Queue<FilterTest> waiting = new ArrayDeque<>();
     private @Nullable FilterTest running;
     private PathTime testAt;
     private PathTime periodAt;
+    private long periods;
 
     FilterWatch(PathRequests requests, PathTime now) {
         this.requests = requests;
@@ -37,6 +42,7 @@ final class FilterWatch {
         if (waiting.isEmpty() && now.hasReached(periodAt)) {
             periodAt = now.plus(Timings.FILTER_TEST_PAUSE);
             peers.forEach(peer -> enqueue(peer, now));
+            periods++;
         }
         FilterTest test = waiting.poll();
         if (test != null) {
@@ -69,6 +75,9 @@ final class FilterWatch {
         }
         boolean alive = peer.endpoints().alive();
         failed.forgetFilters(it -> !alive || !isWanted(peer, it, now), now);
+        if (peer.health().pace().isExhausted(now) && periods % CONGESTED_SLOWDOWN != 0) {
+            return;
+        }
         for (Endpoint endpoint : failed.toWatch(it -> isWanted(peer, it, now), now)) {
             if (alive && peer.kind(endpoint).isDirectUdp()) {
                 waiting.add(new FilterTest(peer, endpoint, 1, DATA_PROBES));

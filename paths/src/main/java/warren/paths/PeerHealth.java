@@ -188,6 +188,9 @@ final class PeerHealth {
     }
 
     void passed(PathTime now) {
+        if (check != null && check.isInFirstRound()) {
+            pace.passedAtOnce();
+        }
         if (lossy && !pace.isLate(now)) {
             pace.faultEnded();
         }

@@ -103,6 +103,11 @@ final class TunnelCheck {
         round++;
     }
 
+    /// Whether only the first ping has been sent.
+    boolean isInFirstRound() {
+        return round == 1;
+    }
+
     /// Whether a large request was answered since the last round began.
     boolean hasFreshLargeReply() {
         return largeReplyRound == round;

@@ -112,4 +112,36 @@ class FilterWatchTest {
             assertNull(failed.confirmed(now), second + " s");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"false, 4", "true, 1"})
+    void aPeerIsTestedLessOftenOnceCongestionHasUsedUpItsBudget(boolean exhausted, int tests) {
+        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
+        Topology topology =
+                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
+        Peer peer = Topologies.peer(topology, member);
+        peer.path().failed().failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
+        CheckPace pace = peer.health().pace();
+        TunnelCheck check = new TunnelCheck(false, true, true);
+        List<Endpoint> probed = new ArrayList<>();
+        PathFinder.Outbox outbox =
+                (_, to, _, _) -> {
+                    probed.add(to);
+                    return -1;
+                };
+        FilterWatch watch = new FilterWatch(new PathRequests(outbox, new NoEchoes()), ZERO);
+
+        for (int second = 0; second < 20; second++) {
+            PathTime now = ZERO.plus(second * Timings.SECOND);
+            pace.replied(2 * Timings.SECOND);
+            pace.restart(now);
+            assertTrue(pace.tick(check, now));
+            while (exhausted && !pace.isExhausted(now)) {
+                pace.sent(check.plan(), now);
+            }
+            watch.run(List.of(peer), now);
+        }
+
+        assertEquals(tests * 10, probed.size());
+    }
 }

@@ -65,8 +65,9 @@ class PeerHealthTest {
 
     /// Congestion, unlike a fault, lets checks pass now and then without having failed.
     @ParameterizedTest
-    @CsvSource({"true, 8", "false, 0"})
-    void theEndOfHeavyLossRestoresTheBudgetForFindingItAgain(boolean reported, int requests) {
+    @CsvSource({"true, 3, 8", "true, 2, 0", "false, 3, 0"})
+    void theEndOfHeavyLossRestoresTheBudgetForFindingItAgain(
+            boolean reported, int cleanChecks, int requests) {
         TunnelCheck check = health.check();
         while (health.pace().affordableRound(check, ZERO) != null) {
             TunnelCheck.Round round = check.plan();
@@ -80,6 +81,11 @@ class PeerHealthTest {
         }
 
         health.passed(ZERO);
+        for (int i = 0; i < cleanChecks; i++) {
+            health.start(ZERO);
+            health.check().roundSent();
+            health.passed(ZERO);
+        }
 
         TunnelCheck.Round next = health.pace().affordableRound(check, ZERO);
         assertEquals(requests, next == null ? 0 : next.large());

@@ -48,18 +48,21 @@ class OverloadTest {
         agents.pass(Duration.ofSeconds(20));
     }
 
-    /// A short buffer turns the overload into loss, and a long one into delay.
+    /// A short buffer turns the overload into loss, and a long one into delay. The first link is
+    /// narrower than the 60 packets a second that a node needs, so its last checks can wait for
+    /// their budgets for more than three minutes.
     @ParameterizedTest
-    @CsvSource({"35, 300", "60, 3000"})
+    @CsvSource({"35, 300, 5", "60, 300, 3", "60, 3000, 3"})
     @Tag("long")
-    void aCongestedLinkToOneNodeRecovers(int packetsPerSecond, int bufferMillis)
+    void aCongestedLinkToOneNodeRecovers(int packetsPerSecond, int bufferMillis, int minutes)
             throws IOException {
         MemoryHost node = agents.any().host();
-        assertRecovers(packetsPerSecond, bufferMillis, RECOVERY, (_, to) -> to == node);
+        assertRecovers(
+                packetsPerSecond, bufferMillis, Duration.ofMinutes(minutes), (_, to) -> to == node);
     }
 
     /// This case fails without the budgets for checks. The uplink carries half of what gossip may
-    /// need in a storm of suspicions, so the recovery takes two to four minutes.
+    /// need in a storm of suspicions, so the recovery takes up to five minutes.
     @Test
     @Tag("long")
     void aCongestedUplinkRecovers() throws IOException {
