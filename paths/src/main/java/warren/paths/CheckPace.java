@@ -20,8 +20,8 @@ final class CheckPace {
     /// Enough to find heavy loss on two endpoints. After that, checks get one packet a second.
     private static final int BUDGET = 400;
 
-    /// How many checks must pass at once, without a sign of loss in between, to show that heavy
-    /// loss is over.
+    /// How many checks must pass with their first request, without a sign of loss in between, to
+    /// show that heavy loss is over.
     private static final int CLEAN_CHECKS = 3;
 
     private TokenBucket budget = new TokenBucket(BUDGET, Timings.PEER_BUDGET_REFILL);
@@ -67,7 +67,7 @@ final class CheckPace {
         }
         if (check.showsLoss()) {
             lossyUntil = now.plus(Timings.CONGESTION_MEMORY);
-            awaitedCleanChecks = 0;
+            awaitedCleanChecks = awaitedCleanChecks == 0 ? 0 : CLEAN_CHECKS;
         }
         if (slowdown >= CONGESTED_SLOWDOWN) {
             lateUntil = now.plus(Timings.CONGESTION_MEMORY);
@@ -76,14 +76,14 @@ final class CheckPace {
     }
 
     /// Notes that a report of heavy loss has ended. An overloaded link also lets a check pass now
-    /// and then, so the budget returns only after [#CLEAN_CHECKS].
+    /// and then, so the budget is restored only after [#CLEAN_CHECKS].
     void faultEnded() {
         awaitedCleanChecks = CLEAN_CHECKS;
     }
 
-    /// Notes that a check has passed with its first ping. Restores the budget that a fault has used
-    /// up, so that the next fault is found in time.
-    void passedAtOnce() {
+    /// Notes that a check has passed with its first request. Restores the budget that a fault has
+    /// used up, so that the next fault is found in time.
+    void passedCleanly() {
         if (awaitedCleanChecks > 0 && --awaitedCleanChecks == 0) {
             budget = new TokenBucket(BUDGET, Timings.PEER_BUDGET_REFILL);
         }

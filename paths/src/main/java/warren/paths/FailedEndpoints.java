@@ -42,6 +42,8 @@ final class FailedEndpoints {
     /// Whether [FilterWatch] has cut the current backoff short.
     private boolean shortened;
 
+    private boolean hasNewFailure;
+
     /// The endpoint whose filter is gone, and which is therefore retried first; null if none.
     private @Nullable Endpoint cleared;
 
@@ -65,6 +67,7 @@ final class FailedEndpoints {
         failure.evidentAt = now;
         failure.evidence.checkFailed(reason);
         failure.repaired = false;
+        hasNewFailure = true;
         lastFailureAt = now;
         retried = false;
         shortened = false;
@@ -95,6 +98,13 @@ final class FailedEndpoints {
 
     boolean isEmpty() {
         return failures.isEmpty() || failures.values().stream().allMatch(it -> it.repaired);
+    }
+
+    /// Whether an endpoint has failed since the last call.
+    boolean takeNewFailure() {
+        boolean result = hasNewFailure;
+        hasNewFailure = false;
+        return result;
     }
 
     private PathTime retryAt() {

@@ -16,7 +16,7 @@ final class FilterWatch {
 
     /// How much less often a peer is tested once congestion has used up its [CheckPace] budget. At
     /// full speed, the tests of many peers together keep a narrow link overloaded.
-    private static final int CONGESTED_SLOWDOWN = 4;
+    private static final int EXHAUSTED_SLOWDOWN = 4;
 
     private final PathRequests requests;
     private final Queue<FilterTest> waiting = new ArrayDeque<>();
@@ -75,7 +75,9 @@ final class FilterWatch {
         }
         boolean alive = peer.endpoints().alive();
         failed.forgetFilters(it -> !alive || !isWanted(peer, it, now), now);
-        if (peer.health().pace().isExhausted(now) && periods % CONGESTED_SLOWDOWN != 0) {
+        // The first test after a failure cannot wait, because the shortest backoff would end first.
+        boolean isDue = failed.takeNewFailure() || periods % EXHAUSTED_SLOWDOWN == 0;
+        if (!isDue && peer.health().pace().isExhausted(now)) {
             return;
         }
         for (Endpoint endpoint : failed.toWatch(it -> isWanted(peer, it, now), now)) {

@@ -188,8 +188,8 @@ final class PeerHealth {
     }
 
     void passed(PathTime now) {
-        if (check != null && check.isInFirstRound()) {
-            pace.passedAtOnce();
+        if (check != null && check.isAtFirstRequest() && !pace.isLate(now)) {
+            pace.passedCleanly();
         }
         if (lossy && !pace.isLate(now)) {
             pace.faultEnded();

@@ -103,9 +103,10 @@ final class TunnelCheck {
         round++;
     }
 
-    /// Whether only the first ping has been sent.
-    boolean isInFirstRound() {
-        return round == 1;
+    /// Whether the check is still at the first request that the peer can answer. A peer that drops
+    /// pings can answer only the second round, which addresses its agent.
+    boolean isAtFirstRequest() {
+        return round == 1 || (round == 2 && !expectsPingReply && !pingAnswered);
     }
 
     /// Whether a large request was answered since the last round began.

@@ -114,8 +114,9 @@ class FilterWatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 4", "true, 1"})
-    void aPeerIsTestedLessOftenOnceCongestionHasUsedUpItsBudget(boolean exhausted, int tests) {
+    @CsvSource({"false, false, 4", "true, false, 1", "true, true, 2"})
+    void aPeerIsTestedLessOftenOnceCongestionHasUsedUpItsBudget(
+            boolean exhausted, boolean failsAgain, int tests) {
         PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
         Topology topology =
                 Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
@@ -133,6 +134,9 @@ class FilterWatchTest {
 
         for (int second = 0; second < 20; second++) {
             PathTime now = ZERO.plus(second * Timings.SECOND);
+            if (failsAgain && second == 2) {
+                peer.path().failed().failed(FAILED, TunnelHealth.LOSSY, true, now);
+            }
             pace.replied(2 * Timings.SECOND);
             pace.restart(now);
             assertTrue(pace.tick(check, now));

@@ -65,9 +65,15 @@ class PeerHealthTest {
 
     /// Congestion, unlike a fault, lets checks pass now and then without having failed.
     @ParameterizedTest
-    @CsvSource({"true, 3, 8", "true, 2, 0", "false, 3, 0"})
+    @CsvSource({
+        "true, 3, 1, 8",
+        "true, 3, 2, 8", // the peer drops pings
+        "true, 3, 3, 0",
+        "true, 2, 1, 0",
+        "false, 3, 1, 0"
+    })
     void theEndOfHeavyLossRestoresTheBudgetForFindingItAgain(
-            boolean reported, int cleanChecks, int requests) {
+            boolean reported, int checks, int rounds, int requests) {
         TunnelCheck check = health.check();
         while (health.pace().affordableRound(check, ZERO) != null) {
             TunnelCheck.Round round = check.plan();
@@ -81,9 +87,11 @@ class PeerHealthTest {
         }
 
         health.passed(ZERO);
-        for (int i = 0; i < cleanChecks; i++) {
+        for (int i = 0; i < checks; i++) {
             health.start(ZERO);
-            health.check().roundSent();
+            for (int round = 0; round < rounds; round++) {
+                health.check().roundSent();
+            }
             health.passed(ZERO);
         }
 

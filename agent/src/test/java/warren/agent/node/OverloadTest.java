@@ -62,7 +62,7 @@ class OverloadTest {
     }
 
     /// This case fails without the budgets for checks. The uplink carries half of what gossip may
-    /// need in a storm of suspicions, so the recovery takes up to five minutes.
+    /// need in a storm of suspicions, so the recovery takes two to four minutes.
     @Test
     @Tag("long")
     void aCongestedUplinkRecovers() throws IOException {
