@@ -67,6 +67,7 @@ final class CheckPace {
         }
         if (check.showsLoss()) {
             lossyUntil = now.plus(Timings.CONGESTION_MEMORY);
+            // On an overloaded link, clean checks occur by chance, but rarely several in a row.
             awaitedCleanChecks = awaitedCleanChecks == 0 ? 0 : CLEAN_CHECKS;
         }
         if (slowdown >= CONGESTED_SLOWDOWN) {

@@ -23,6 +23,9 @@ final class FilterWatch {
     private @Nullable FilterTest running;
     private PathTime testAt;
     private PathTime periodAt;
+
+    /// All peers skip the same periods, which leaves the link quiet in between. With a timer for
+    /// each peer, the tests of twenty peers would follow each other without a break.
     private long periods;
 
     FilterWatch(PathRequests requests, PathTime now) {

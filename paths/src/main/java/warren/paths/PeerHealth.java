@@ -188,11 +188,13 @@ final class PeerHealth {
     }
 
     void passed(PathTime now) {
-        if (check != null && check.isAtFirstRequest() && !pace.isLate(now)) {
-            pace.passedCleanly();
-        }
-        if (lossy && !pace.isLate(now)) {
-            pace.faultEnded();
+        if (!pace.isLate(now)) {
+            if (check != null && check.isAtFirstRequest()) {
+                pace.passedCleanly();
+            }
+            if (lossy) {
+                pace.faultEnded();
+            }
         }
         health = alive ? TunnelHealth.PRESUMED : TunnelHealth.WITHOUT_AGENT;
         lossy = false;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.paths.Times.ZERO;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -20,23 +19,29 @@ import warren.net.IpAddress;
 class FilterWatchTest {
     private static final Endpoint FAILED = Endpoint.of(IpAddress.v4(1), 51820);
 
+    private static Peer peer(List<Endpoint> direct, List<NodeId> relays) {
+        PeerEndpoints member = Topologies.member(new NodeId(0, 1), direct, relays);
+        Topology topology =
+                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
+        return Topologies.peer(topology, member);
+    }
+
+    private static Peer publicPeer() {
+        return peer(List.of(FAILED), List.of());
+    }
+
     @ParameterizedTest
     @CsvSource({"true, false, false", "true, true, true", "false, false, true"})
     void silenceShortensTheBackoffOnlyIfTheEndpointMayBeANatMapping(
             boolean advertised, boolean behindNat, boolean shortened) {
-        PeerEndpoints member =
-                Topologies.member(
-                        new NodeId(0, 1),
+        Peer peer =
+                peer(
                         advertised ? List.of(FAILED) : List.of(),
                         behindNat ? List.of(new NodeId(0, 2)) : List.of());
-        Topology topology =
-                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = Topologies.peer(topology, member);
         FailedEndpoints failed = peer.path().failed();
         failed.failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
 
-        FilterWatch watch =
-                new FilterWatch(new PathRequests((_, _, _, _) -> -1, new NoEchoes()), ZERO);
+        FilterWatch watch = new FilterWatch(new ProbeLog().requests, ZERO);
         for (int second = 0; second < 30; second++) {
             watch.run(List.of(peer), new PathTime(TimeUnit.SECONDS.toNanos(second)));
         }
@@ -48,35 +53,24 @@ class FilterWatchTest {
 
     @Test
     void theFilterOfAPeerWithoutTrafficIsNotWatchedForever() {
-        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
-        Topology topology =
-                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = Topologies.peer(topology, member);
+        Peer peer = publicPeer();
         FailedEndpoints failed = peer.path().failed();
         failed.failed(FAILED, TunnelHealth.FILTERED, false, ZERO);
         failed.probesLost(FAILED, TunnelHealth.FILTERED, ZERO);
-        List<Endpoint> probed = new ArrayList<>();
-        PathFinder.Outbox outbox =
-                (_, to, _, _) -> {
-                    probed.add(to);
-                    return -1;
-                };
-        FilterWatch watch = new FilterWatch(new PathRequests(outbox, new NoEchoes()), ZERO);
+        ProbeLog probes = new ProbeLog();
+        FilterWatch watch = new FilterWatch(probes.requests, ZERO);
         PathTime later = ZERO.plus(Timings.FAILURE_MEMORY);
 
         watch.run(List.of(peer), later);
 
-        assertEquals(List.of(), probed);
+        assertEquals(0, probes.sent());
         assertNull(failed.confirmed(later));
     }
 
     /// Such a peer is still tested during its backoff, and its filter must not come and go.
     @Test
     void aPeerWithoutTrafficShowsNoFilter() {
-        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
-        Topology topology =
-                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = Topologies.peer(topology, member);
+        Peer peer = publicPeer();
         PathTime start = ZERO.plus(Timings.FAILURE_MEMORY);
         peer.path().failed().failed(FAILED, TunnelHealth.FILTERED, true, start);
         ProbeLog probes = new ProbeLog();
@@ -94,10 +88,7 @@ class FilterWatchTest {
     /// For example, hole punching has found the peer at another port of its NAT.
     @Test
     void aFilterIsForgottenOnceAnEquallyGoodEndpointWorks() {
-        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
-        Topology topology =
-                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = Topologies.peer(topology, member);
+        Peer peer = publicPeer();
         FailedEndpoints failed = peer.path().failed();
         failed.failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
         failed.probesLost(FAILED, TunnelHealth.FILTERED, ZERO);
@@ -117,20 +108,12 @@ class FilterWatchTest {
     @CsvSource({"false, false, 4", "true, false, 1", "true, true, 2"})
     void aPeerIsTestedLessOftenOnceCongestionHasUsedUpItsBudget(
             boolean exhausted, boolean failsAgain, int tests) {
-        PeerEndpoints member = Topologies.member(new NodeId(0, 1), List.of(FAILED), List.of());
-        Topology topology =
-                Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
-        Peer peer = Topologies.peer(topology, member);
+        Peer peer = publicPeer();
         peer.path().failed().failed(FAILED, TunnelHealth.FILTERED, true, ZERO);
         CheckPace pace = peer.health().pace();
         TunnelCheck check = new TunnelCheck(false, true, true);
-        List<Endpoint> probed = new ArrayList<>();
-        PathFinder.Outbox outbox =
-                (_, to, _, _) -> {
-                    probed.add(to);
-                    return -1;
-                };
-        FilterWatch watch = new FilterWatch(new PathRequests(outbox, new NoEchoes()), ZERO);
+        ProbeLog probes = new ProbeLog();
+        FilterWatch watch = new FilterWatch(probes.requests, ZERO);
 
         for (int second = 0; second < 20; second++) {
             PathTime now = ZERO.plus(second * Timings.SECOND);
@@ -146,6 +129,6 @@ class FilterWatchTest {
             watch.run(List.of(peer), now);
         }
 
-        assertEquals(tests * 10, probed.size());
+        assertEquals(tests * 10, probes.sent());
     }
 }

@@ -35,6 +35,10 @@ final class ProbeLog {
         }
     }
 
+    long sent() {
+        return counter;
+    }
+
     int answered() {
         return answered;
     }
