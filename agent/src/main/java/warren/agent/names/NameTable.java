@@ -251,7 +251,8 @@ final class NameTable {
 
     /// Whether the container with this address belongs to a Compose project other than this one.
     synchronized boolean isInOtherProject(IpAddress address, String project) {
-        String theirs = ServiceMarker.read(namesOf(address)).project();
+        Node owner = ownerOf(address);
+        String theirs = owner == null ? "" : owner.serviceOf(address).project();
         return !project.isEmpty()
                 && !theirs.isEmpty()
                 && !theirs.equals(ServiceMarker.hash(project));
@@ -264,8 +265,12 @@ final class NameTable {
 
     /// The names that the owner of this address publishes for it.
     private List<String> namesOf(IpAddress address) {
-        Node owner = nodes.get(Objects.requireNonNullElse(map.owner(address), map.own().id()));
+        Node owner = ownerOf(address);
         return owner == null ? List.of() : owner.namesOf(address);
+    }
+
+    private @Nullable Node ownerOf(IpAddress address) {
+        return nodes.get(Objects.requireNonNullElse(map.owner(address), map.own().id()));
     }
 
     /// The containers on these networks whose names are about to arrive.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.names;
 
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,9 +19,9 @@ import warren.net.IpAddress;
 /// another project's database while its own is recreated. Not thread-safe.
 final class OwnServices {
     /// @param aliases include the container's short ID, which tells it from a later container
-    private record Use(IpAddress client, List<String> aliases, String name) {}
+    private record Use(IpAddress client, List<String> aliases, String project, String name) {}
 
-    private final Set<Use> uses = new HashSet<>();
+    private final Map<Use, ServiceId> uses = new HashMap<>();
 
     /// The client's own service, if the name is limited to it; otherwise null.
     ///
@@ -38,13 +39,12 @@ final class OwnServices {
         if (client == null || !project.prefersOwn(name)) {
             return null;
         }
-        ServiceId own = ServiceMarker.hashed(project.name(), name);
-        Use use = new Use(client, names.aliases(), name);
-        if (!uses.contains(use) && !isRunning.test(own)) {
-            return null;
-        }
-        uses.add(use);
-        return own;
+        return uses.computeIfAbsent(
+                new Use(client, names.aliases(), project.name(), name),
+                _ -> {
+                    ServiceId own = ServiceMarker.hashed(project.name(), name);
+                    return isRunning.test(own) ? own : null;
+                });
     }
 
     /// Forgets the clients whose address this node no longer publishes.
@@ -52,7 +52,7 @@ final class OwnServices {
         if (!uses.isEmpty()) {
             Set<IpAddress> present =
                     published.stream().map(NamedAddress::address).collect(Collectors.toSet());
-            uses.removeIf(it -> !present.contains(it.client));
+            uses.keySet().removeIf(it -> !present.contains(it.client));
         }
     }
 }
