@@ -18,11 +18,14 @@ import warren.net.IpAddress;
 /// its replicas look ready. Pure.
 ///
 /// @param isCertain whether the agent can already judge the replica at an address
-record CatchUp(boolean knowsAllNames, Predicate<IpAddress> isCertain) {
-    static final CatchUp DONE = new CatchUp(true, _ -> true);
+record CatchUp(OverlayNetwork overlay, boolean knowsAllNames, Predicate<IpAddress> isCertain) {
+    static CatchUp done(NetworkMap map) {
+        return new CatchUp(map.cluster().network(), true, _ -> true);
+    }
 
     static CatchUp of(NetworkMap map, boolean knowsAllNames) {
         return new CatchUp(
+                map.cluster().network(),
                 knowsAllNames,
                 address -> {
                     NodeId owner = map.owner(address);
@@ -37,10 +40,7 @@ record CatchUp(boolean knowsAllNames, Predicate<IpAddress> isCertain) {
     /// @param before the replicas in the current rule; null if the name has no rule
     /// @param client the client's own addresses
     Services.Replicas correct(
-            Services.Replicas found,
-            @Nullable List<IpAddress> before,
-            List<IpAddress> client,
-            OverlayNetwork overlay) {
+            Services.Replicas found, @Nullable List<IpAddress> before, List<IpAddress> client) {
         List<ContainerNetwork> networks = client.stream().map(overlay::around).toList();
         List<IpAddress> previous =
                 Objects.requireNonNullElse(before, List.<IpAddress>of()).stream()

@@ -197,7 +197,7 @@ public final class StableAddresses implements AutoCloseable {
     private boolean update(
             NetworkMap now, boolean changed, Set<StableClient> asking, long nowNanos) {
         CatchUp catchUp =
-                isCatchingUp(nowNanos) ? CatchUp.of(now, services.isCurrent()) : CatchUp.DONE;
+                isCatchingUp(nowNanos) ? CatchUp.of(now, services.isCurrent()) : CatchUp.done(now);
         Map<StableClient, StableClient.Plan> due = new LinkedHashMap<>();
         clients.forEach(
                 (client, schedule) -> {
@@ -207,7 +207,7 @@ public final class StableAddresses implements AutoCloseable {
                             asks || (changed && !services.isStarting(client.ownAddresses()));
                     StableClient.Plan plan =
                             verify || (wanted && !schedule.isFailing())
-                                    ? client.plan(services, catchUp, now.cluster().network())
+                                    ? client.plan(services, catchUp)
                                     : null;
                     if (plan != null && (verify || plan.hasChanges())) {
                         due.put(client, plan);

@@ -185,7 +185,7 @@ final class StableClient {
     }
 
     /// Null if there is nothing to configure.
-    @Nullable Plan plan(Services services, CatchUp catchUp, OverlayNetwork overlay) {
+    @Nullable Plan plan(Services services, CatchUp catchUp) {
         if (lastAttachment == null) {
             return null;
         }
@@ -196,11 +196,13 @@ final class StableClient {
         for (String text : own.isEmpty() ? Set.<String>of() : names.keySet()) {
             Name name = Objects.requireNonNull(names.get(text));
             Services.Replicas replicas =
-                    catchUp.correct(services.find(own, text), name.replicas, own, overlay);
+                    catchUp.correct(services.find(own, text), name.replicas, own);
             planned.put(text, replicas);
             translations.add(
                     new StableRules.Translation(
-                            name.address, source(own, replicas, overlay), replicas.selected()));
+                            name.address,
+                            source(own, replicas, catchUp.overlay()),
+                            replicas.selected()));
             if (name.mustMoveFlows(replicas.serving(), catchUp)) {
                 keepFlows.put(name.address, replicas.serving());
             }

@@ -27,13 +27,13 @@ final class CatchUpTest {
         "'', 1, ''"
     })
     void anUncertainReplicaKeepsItsPlace(String found, String before, String expected) {
-        var catchUp = new CatchUp(true, it -> !addresses("89").contains(it));
+        var catchUp =
+                new CatchUp(OverlayNetwork.DEFAULT, true, it -> !addresses("89").contains(it));
         Services.Replicas replicas =
                 catchUp.correct(
                         new Services.Replicas(addresses(found), Set.of()),
                         addresses(before),
-                        addresses("3"),
-                        OverlayNetwork.DEFAULT);
+                        addresses("3"));
         assertEquals(
                 new Services.Replicas(addresses(expected), Set.copyOf(addresses(expected))),
                 replicas);
@@ -51,12 +51,11 @@ final class CatchUpTest {
         IpAddress remote = IpAddress.parse("10.100.0.9");
         IpAddress local = IpAddress.parse("10.100.200.2");
         Services.Replicas replicas =
-                new CatchUp(knowsAllNames, local::equals)
+                new CatchUp(OverlayNetwork.DEFAULT, knowsAllNames, local::equals)
                         .correct(
                                 new Services.Replicas(List.of(local), Set.of(local)),
                                 List.of(remote),
-                                Stream.of(client.split(" ")).map(IpAddress::parse).toList(),
-                                OverlayNetwork.DEFAULT);
+                                Stream.of(client.split(" ")).map(IpAddress::parse).toList());
         assertEquals(List.of(IpAddress.parse(expected)), replicas.selected());
     }
 }
