@@ -18,16 +18,39 @@ import warren.control.text.NameText;
 import warren.net.IpAddress;
 
 /// Decides where a name leads for one source, and explains a name that leads nowhere. Thread-safe.
-///
-/// @param files finds the files of a container on this node, by its name
-public record ConnectionResolver(
-        LiveMap map,
-        Names names,
-        TargetResolver targets,
-        DiagnosticClient client,
-        Function<String, ResolverFiles> files) {
+public final class ConnectionResolver {
     private static final String REMOVE_HOSTS_ENTRY =
             "remove that entry (`--add-host`, or `extra_hosts` in Compose), so that DNS resolves the name";
+
+    private final LiveMap map;
+    private final Names names;
+    private final TargetResolver targets;
+    private final Function<String, ResolverFiles> files;
+    private final ConnectionPlanner planner;
+    private final DnsLookup dns;
+
+    /// @param files finds the files of a container on this node, by its name
+    public ConnectionResolver(
+            LiveMap map,
+            Names names,
+            TargetResolver targets,
+            DiagnosticClient client,
+            Function<String, ResolverFiles> files) {
+        this.map = map;
+        this.names = names;
+        this.targets = targets;
+        this.files = files;
+        this.planner = new ConnectionPlanner(map, names, targets, client);
+        this.dns = new DnsLookup(names, targets, planner);
+    }
+
+    Names names() {
+        return names;
+    }
+
+    TargetResolver targets() {
+        return targets;
+    }
 
     /// A name that the source cannot resolve is looked up on all networks, so that the report can
     /// name the networks of both ends.
@@ -54,7 +77,7 @@ public record ConnectionResolver(
                 ? Destinations.outside(
                         "%s is the address of %2$s on its own network, whereas the name %2$s leads through Warren"
                                 .formatted(wanted, found.getFirst().name()))
-                : withNodeName(planner().connections(source, found, service), service);
+                : withNodeName(planner.connections(source, found, service), service);
     }
 
     /// For a stable name that leads to no replica. Replicas on other networks explain why.
@@ -62,7 +85,7 @@ public record ConnectionResolver(
     /// @throws RefusedException if there are none
     private Destinations withoutReplicas(Target source, Service service, String name)
             throws RefusedException {
-        List<Connection> isolated = planner().isolated(source, targets.find(name), service);
+        List<Connection> isolated = planner.isolated(source, targets.find(name), service);
         if (isolated.isEmpty()) {
             throw noReplica(name);
         }
@@ -84,7 +107,7 @@ public record ConnectionResolver(
         String wanted = service.name();
         String plain = NameText.plain(wanted);
         List<Target> found = DnsQuery.isName(plain) ? targets.findQualified(plain) : List.of();
-        List<Connection> isolated = planner().isolated(source, found, service);
+        List<Connection> isolated = planner.isolated(source, found, service);
         if (isolated.isEmpty()) {
             throw service.isLocalhost()
                     ? TargetResolver.loopback(wanted, source.name()).exception()
@@ -114,9 +137,7 @@ public record ConnectionResolver(
         String wanted = service.name();
         IpAddress pinned = filesOf(source).lookUp(wanted);
         if (pinned == null) {
-            return source.isNode()
-                    ? null
-                    : new DnsLookup(names, targets, planner()).resolve(source, service);
+            return source.isNode() ? null : dns.resolve(source, service);
         }
         String note =
                 "/etc/hosts in %s gives %s the address %s".formatted(source.name(), wanted, pinned);
@@ -137,7 +158,7 @@ public record ConnectionResolver(
         }
         List<Target> found = targets.find(pinned.toString());
         return new Destinations(
-                planner().connections(source, found, service),
+                planner.connections(source, found, service),
                 null,
                 found.getFirst().isNameless()
                         ? List.of(note, "if the address is outdated, " + REMOVE_HOSTS_ENTRY)
@@ -148,9 +169,5 @@ public record ConnectionResolver(
         return source.isNode() || source.node() != null
                 ? ResolverFiles.UNKNOWN
                 : files.apply(source.name());
-    }
-
-    private ConnectionPlanner planner() {
-        return new ConnectionPlanner(map, names, targets, client);
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.names.Names;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
@@ -21,6 +22,7 @@ import warren.net.IpAddress;
 /// Answers `warren why`: finds the ends that the user has named, and lets the node of each source
 /// try its connections. Thread-safe; blocks for a few seconds if a connection fails.
 public final class PathExplainer {
+    private final DiagnosticClient client;
     private final TargetResolver targets;
     private final ConnectionResolver resolver;
     private final Placements placements;
@@ -28,13 +30,13 @@ public final class PathExplainer {
     private final RemoteSource remote;
 
     public PathExplainer(ConnectionResolver resolver, Placements placements, PathTester tester) {
+        this.client = tester.client();
         this.targets = resolver.targets();
         this.resolver = resolver;
         this.placements = placements;
         this.local = new LocalSource(resolver, tester);
         this.remote =
-                new RemoteSource(
-                        new WhyRequests(tester.client(), targets, local), resolver, tester.ports());
+                new RemoteSource(new WhyRequests(client, targets, local), resolver, tester.ports());
     }
 
     /// One request to the node of a source.
@@ -68,9 +70,7 @@ public final class PathExplainer {
         // A stable name never leads to a sidecar's owner.
         List<Target> owners = stable == null ? owners(name, placed, parts) : List.of();
         try {
-            parts.addAll(
-                    Replicas.inParallel(
-                            resolver.client(), jobs(sources, service, owners), this::run));
+            parts.addAll(Replicas.inParallel(client, jobs(sources, service, owners), this::run));
         } catch (RefusedException e) {
             // Only now, because a source on another node may know the name.
             throw placed.explainIfUnknown(

@@ -13,18 +13,12 @@ import warren.control.RefusedException;
 import warren.control.text.NameText;
 
 /// A destination as the user has named it, and the port that the user asks about.
-///
-/// @param stable the `NAME` of `NAME.vip.warren.internal`; null for any other destination
-record Service(String name, Ports ports, @Nullable String stable) {
+record Service(String name, Ports ports) {
     private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.+)]|([^:]+))(:[^:/]*)(/.*)?");
 
     private static final Pattern URL =
             Pattern.compile(
                     "(?<scheme>[A-Za-z][A-Za-z0-9+.:-]{0,63})://(?:[^/]*@)?(?<host>\\[[0-9A-Fa-f:.]+]|[\\w.-]*)(?<port>:[0-9]+)?");
-
-    Service(String name, Ports ports) {
-        this(name, ports, Names.stableService(name));
-    }
 
     /// Splits `NAME:PORT[/udp]`, unless all of it is a name. The default protocol is TCP.
     static Service parse(String wanted, TargetResolver targets) throws RefusedException {
@@ -87,8 +81,14 @@ record Service(String name, Ports ports, @Nullable String stable) {
         return new Service(other, ports);
     }
 
+    /// The `NAME` of `NAME.vip.warren.internal`; null for any other destination.
+    @Nullable String stable() {
+        return Names.stableService(name);
+    }
+
     /// The name without `.vip` and the domain.
     String baseName() {
+        String stable = stable();
         return stable == null ? NameText.plain(name) : stable;
     }
 
