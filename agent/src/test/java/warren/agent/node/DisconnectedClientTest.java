@@ -29,15 +29,12 @@ final class DisconnectedClientTest {
             @TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
         try (Agents agents = new Agents(directory, Long.getLong("warren.seed", 1))) {
             MemoryInternet internet = agents.network().useInternet();
-            Agent entry = agents.new Agent("entry");
-            internet.connect(entry.host(), Uplink.PUBLIC);
+            Agent entry = agents.host("entry", internet, Uplink.PUBLIC);
             entry.configure("websocket = 443");
             entry.daemon().init(new InitRequest("entry", null, List.of()));
             String token = entry.daemon().call(Routes.TOKEN).token();
-            Agent member = agents.new Agent("member");
-            Agent client = agents.new Agent("client");
-            internet.connect(member.host(), Uplink.PUBLIC);
-            internet.connect(client.host(), Uplink.SYMMETRIC_NAT);
+            Agent member = agents.host("member", internet, Uplink.PUBLIC);
+            Agent client = agents.host("client", internet, Uplink.SYMMETRIC_NAT);
             for (Agent agent : List.of(member, client)) {
                 agent.join(new JoinRequest(token, agent.name(), List.of()));
             }

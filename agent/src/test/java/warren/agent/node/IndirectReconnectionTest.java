@@ -51,8 +51,7 @@ class IndirectReconnectionTest {
     private void createCluster(Uplink uplink) throws IOException {
         agents = new Agents(directory, seed);
         internet = agents.network().useInternet();
-        hub = agents.new Agent("hub");
-        internet.connect(hub.host(), Uplink.PUBLIC);
+        hub = agents.host("hub", internet, Uplink.PUBLIC);
         hub.configure(uplink == Uplink.HTTPS_ONLY ? "websocket = 443" : "");
         hub.daemon().init(new InitRequest("hub", null, List.of()));
         join("peer");
@@ -66,8 +65,7 @@ class IndirectReconnectionTest {
     }
 
     private void join(String name) throws IOException {
-        Agent agent = agents.new Agent(name);
-        internet.connect(agent.host(), Uplink.SYMMETRIC_NAT);
+        Agent agent = agents.host(name, internet, Uplink.SYMMETRIC_NAT);
         String token = hub.daemon().call(Routes.TOKEN).token();
         agent.join(new JoinRequest(token, name, List.of()));
     }
