@@ -50,6 +50,7 @@ public final class MemoryNetwork {
     private @Nullable MemoryInternet internet;
     private boolean tcpBlocked;
     private Duration extraRoundTrip = Duration.ZERO;
+    private long pauseEndNanos = time.now();
     private int largestTunnelPacket = Integer.MAX_VALUE;
 
     public MemoryNetwork(long seed) {
@@ -103,13 +104,23 @@ public final class MemoryNetwork {
         extraRoundTrip = roundTrip;
     }
 
+    /// Holds back the tunnel packets and probes of a [slow][#slowDown] LAN, but loses none.
+    public void pause(Duration length) {
+        pauseEndNanos = time.now() + length.toNanos();
+    }
+
+    private long heldNanos() {
+        return Math.max(0, pauseEndNanos - time.now());
+    }
+
     /// Waits for the reply to a ping, and returns whether it arrives in time.
     boolean awaitReply(MemoryHost from, IpAddress to, Duration timeout) {
         if (extraRoundTrip.isZero() || from.answersPingTo(to)) {
             return true;
         }
-        boolean inTime = extraRoundTrip.compareTo(timeout) < 0;
-        pass(inTime ? extraRoundTrip : timeout);
+        Duration needed = extraRoundTrip.plusNanos(heldNanos());
+        boolean inTime = needed.compareTo(timeout) < 0;
+        pass(inTime ? needed : timeout);
         return inTime;
     }
 
@@ -121,7 +132,7 @@ public final class MemoryNetwork {
                 time.at(time.now() + random().nextLong(1_500_000_000, 2_000_000_000), arrival);
             }
         } else {
-            time.at(time.now() + DELAY_NANOS + extraRoundTrip.toNanos() / 2, arrival);
+            time.at(time.now() + heldNanos() + DELAY_NANOS + extraRoundTrip.toNanos() / 2, arrival);
         }
     }
 

@@ -302,6 +302,39 @@ class WhyAgentsTest {
         }
     }
 
+    /// The pause outlasts the first attempt and the tests of the tunnel.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 6})
+    void aSlowPathThatPausesIsNotTakenForABrokenPath(int askAfterSeconds) throws IOException {
+        agents.network().slowDown(Duration.ofSeconds(2));
+        pass(40);
+        assertTrue(why(a, "web", "db:80").explanation().good());
+
+        agents.network().pause(Duration.ofSeconds(13));
+        pass(askAfterSeconds);
+        WhyDetail why = why(a, "web", db.address() + ":81");
+
+        assertEquals(
+                Attempt.Outcome.NOTHING_LISTENS,
+                why.attempts().getFirst().outcome(),
+                why::jsonText);
+    }
+
+    @Test
+    void aSlowPathThatStaysSilentIsReportedBeforeAnOlderCommandGivesUp() throws IOException {
+        agents.network().slowDown(Duration.ofSeconds(2));
+        pass(40);
+        assertTrue(why(a, "web", "db:80").explanation().good());
+
+        agents.network().pause(Duration.ofMinutes(1));
+        long startNanos = a.host().nanoTime();
+        WhyDetail why = why(a, "web", "db:80");
+
+        assertEquals(Attempt.Outcome.NO_PATH, why.attempts().getFirst().outcome(), why::jsonText);
+        Duration time = Duration.ofNanos(a.host().nanoTime() - startNanos);
+        assertTrue(time.toSeconds() < 20, time::toString);
+    }
+
     @Test
     void onASlowPathTheTestsRunOnceAndEndBeforeAnOlderCommandGivesUp() throws IOException {
         server(b, "vault", "web:80");

@@ -47,7 +47,7 @@ public final class PathFaults {
     /// An advisory about a peer that answers late; null if distance can explain the round trip.
     public static @Nullable Diagnosis slow(String peer, Duration roundTrip) {
         String time = Attempt.timeText(roundTrip.toNanos() / 1000);
-        return roundTrip.compareTo(SLOW) < 0
+        return !isSlow(roundTrip)
                 ? null
                 : ProblemCode.SLOW_PATH
                         .of("the path to " + peer + " is slow")
@@ -55,6 +55,10 @@ public final class PathFaults {
                         .fix(
                                 "look for congestion, such as a transfer that fills the uplink at either end")
                         .fix("check the load of both hosts", "uptime");
+    }
+
+    public static boolean isSlow(Duration roundTrip) {
+        return roundTrip.compareTo(SLOW) >= 0;
     }
 
     /// Clock skew causes no outage: WireGuard only compares a peer's timestamps with each other.

@@ -63,8 +63,9 @@ public record PathTester(
     WhyReport test(Connection connection, boolean thorough) throws IOException {
         Member peer = connection.to().node();
         var tester = new ConnectionTester(host, client, connection, container(connection.from()));
+        boolean wasDown = isDown(peer);
         Facts first = firstAttempt(tester, thorough);
-        Facts facts = followUp(tester, first);
+        Facts facts = followUp(tester, first, wasDown && isDown(peer));
         Reply reply = facts.reply;
         if (reply.is(Reply.Kind.REFUSED) && !connection.hasPort()) {
             reply = reply.withoutPort(facts.port.listener() == null && facts.path.fault() == null);
@@ -112,9 +113,7 @@ public record PathTester(
                 connection.hasPort()
                         ? PortChecks.State.unchecked(ports.hasRule(connection))
                         : ports.check(connection);
-        boolean doubtful =
-                peer != null
-                        && (client.isSilent(peer) || map.get().tunnelHealth(peer.id()).isFailure());
+        boolean doubtful = peer != null && seemsSilent(peer);
         AsyncResult<Reply> reply =
                 client.async(() -> attempt(tester, rule, doubtful ? LONG_TIMEOUT : SHORT_TIMEOUT));
         boolean suspected = thorough || doubtful || !await(reply).is(Reply.Kind.ANSWERED);
@@ -130,15 +129,27 @@ public record PathTester(
         return new Facts(await(reply), completed(port, connection, path), path, false);
     }
 
+    private boolean seemsSilent(Member peer) {
+        return client.isSilent(peer) || map.get().tunnelHealth(peer.id()).isFailure();
+    }
+
+    /// Whether the peer is silent, and no slow path explains that. A slow path can pause for
+    /// seconds, for example while BBR holds back the TCP connection of a WebSocket.
+    private boolean isDown(@Nullable Member peer) {
+        return peer != null && seemsSilent(peer) && !PathFaults.isSlow(client.roundTrip(peer));
+    }
+
     /// Gathers more facts about a permitted connection that has failed or could not be tried.
-    private Facts followUp(ConnectionTester tester, Facts first) throws IOException {
+    ///
+    /// @param down whether the destination's node was down both before and after the first attempt
+    private Facts followUp(ConnectionTester tester, Facts first, boolean down) throws IOException {
         Connection connection = tester.connection();
         if (!first.isOpen(connection)) {
-            // Tests with short timeouts cannot tell a silent tunnel from a slow tunnel.
+            // One attempt cannot tell a tunnel that has just failed from a tunnel that is slow.
             boolean maybeSlow =
-                    !first.port.forbids(connection)
-                            && first.reply.is(Reply.Kind.TIMED_OUT)
-                            && first.reply.time().compareTo(SHORT_TIMEOUT.multipliedBy(2)) < 0;
+                    !down
+                            && !first.port.forbids(connection)
+                            && first.reply.is(Reply.Kind.TIMED_OUT);
             return maybeSlow ? secondAttempt(tester, first) : first;
         }
         if (first.reply.is(Reply.Kind.TIMED_OUT) || first.reply.is(Reply.Kind.REJECTED)) {
