@@ -118,7 +118,7 @@ final class DatagramStream implements Closeable {
     boolean isDead(long nowNanos) {
         lock.lock();
         try {
-            queue.dropOld(nowNanos);
+            queue.dropOld(window.roundTripNanos(nowNanos), nowNanos);
             return nowNanos - heardNanos > IDLE_NANOS
                     || window.stalledNanos(nowNanos) > STALL_NANOS;
         } finally {
@@ -149,7 +149,6 @@ final class DatagramStream implements Closeable {
         try {
             received += length;
             boolean valid = window.acknowledge(peerReceived, nowNanos);
-            queue.setRoundTrip(window.roundTripNanos());
             if ((idle && length > 0) || canSend()) {
                 due.signal();
             }
@@ -207,7 +206,8 @@ final class DatagramStream implements Closeable {
         try {
             long nowNanos = System.nanoTime();
             message.putInt(received);
-            queue.drainTo(message, window.room(), nowNanos);
+            queue.dropOld(window.roundTripNanos(nowNanos), nowNanos);
+            queue.drainTo(message, window.room());
             window.sent(message.position() - Integer.BYTES, nowNanos);
             acknowledged = received;
             sentNanos = nowNanos;

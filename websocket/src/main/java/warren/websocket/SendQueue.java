@@ -53,14 +53,6 @@ final class SendQueue {
     /// one full message.
     private final int[] lead = new int[classes.size()];
 
-    private long roundTripNanos;
-
-    /// No packet expires in less than one round trip, because a full window takes that long to
-    /// open. On a slow path, the end of every burst would otherwise be lost.
-    void setRoundTrip(long nanos) {
-        roundTripNanos = nanos;
-    }
-
     boolean isEmpty() {
         return control.isEmpty() && small.isEmpty() && bulk.isEmpty();
     }
@@ -83,26 +75,29 @@ final class SendQueue {
         queue.add(packet);
     }
 
-    void dropOld(long nowNanos) {
-        dropOld(control, URGENT_CAPACITY, nowNanos);
-        dropOld(small, URGENT_CAPACITY, nowNanos);
-        dropOld(bulk, 0, nowNanos);
+    /// No packet expires in less than one round trip, because a full window takes that long to
+    /// open. On a slow path, the end of every burst would otherwise be lost.
+    void dropOld(long roundTripNanos, long nowNanos) {
+        dropOld(control, URGENT_CAPACITY, roundTripNanos, nowNanos);
+        dropOld(small, URGENT_CAPACITY, roundTripNanos, nowNanos);
+        dropOld(bulk, 0, roundTripNanos, nowNanos);
     }
 
-    private void dropOld(ArrayDeque<Packet> queue, int spared, long nowNanos) {
+    private static void dropOld(
+            ArrayDeque<Packet> queue, int spared, long roundTripNanos, long nowNanos) {
         while (!queue.isEmpty()
-                && nowNanos - queue.element().queuedNanos > maxAgeNanos(queue.size() <= spared)) {
+                && nowNanos - queue.element().queuedNanos
+                        > maxAgeNanos(queue.size() <= spared, roundTripNanos)) {
             boolean _ = FREE.offer(queue.remove());
         }
     }
 
-    private long maxAgeNanos(boolean urgent) {
+    private static long maxAgeNanos(boolean urgent, long roundTripNanos) {
         return Math.max(urgent ? MAX_URGENT_AGE_NANOS : MAX_AGE_NANOS, roundTripNanos);
     }
 
     /// Moves datagrams to a message until `room` is used up or the message is full.
-    void drainTo(ByteBuffer message, int room, long nowNanos) {
-        dropOld(nowNanos);
+    void drainTo(ByteBuffer message, int room) {
         int start = message.position();
         while (!isEmpty() && message.position() - start < room) {
             int next = nextClass();

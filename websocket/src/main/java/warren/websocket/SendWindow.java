@@ -20,11 +20,19 @@ final class SendWindow {
     /// So few outstanding bytes cause no queue that matters, even on a slow link.
     private static final int NEARLY_IDLE = MIN / 4;
 
+    /// Covers the pauses of BBR on a slow path. To measure the RTT, BBR sends almost nothing for
+    /// about two round trips, but for no less than 200 ms, as often as every 10 s.
+    private static final int PAUSE_ROUND_TRIPS = 3;
+
     private int size = 2 * MIN;
     private int sent;
     private int acknowledged;
     private long progressNanos;
     private long shortestNanos = Long.MAX_VALUE;
+    private long latestNanos;
+
+    /// Whether the latest round trip exceeded the queueing delay target.
+    private boolean wasLate;
 
     // The round trip that is being measured, and the most bytes outstanding during it.
     private boolean sampling;
@@ -75,7 +83,13 @@ final class SendWindow {
         shortestNanos = sampleUnqueued ? roundTripNanos : Math.min(shortestNanos, roundTripNanos);
         long limitNanos = shortestNanos + Math.max(DELAY_NANOS, shortestNanos / 2);
         long target = sampleBytes * limitNanos / roundTripNanos;
-        if (roundTripNanos <= limitNanos) {
+        boolean late = roundTripNanos > limitNanos;
+        // A queue delays every round trip. A single late round trip is a pause of the TCP
+        // connection, against which a smaller window does not help.
+        boolean queued = late && wasLate;
+        wasLate = late;
+        latestNanos = roundTripNanos;
+        if (!queued) {
             size = Math.clamp(target, size, Math.min(2 * size, MAX));
         } else if (size > MIN) {
             size = Math.clamp(target, Math.max(size / 2, MIN), size);
@@ -84,9 +98,14 @@ final class SendWindow {
         }
     }
 
-    /// The RTT without queueing delay; 0 before the first measurement.
-    long roundTripNanos() {
-        return shortestNanos == Long.MAX_VALUE ? 0 : shortestNanos;
+    /// The current RTT, including the delay of a queue or of a pause that has not ended yet. At
+    /// most [#PAUSE_ROUND_TRIPS] times the minimum RTT, and 0 before the first measurement.
+    long roundTripNanos(long nowNanos) {
+        if (shortestNanos == Long.MAX_VALUE) {
+            return 0;
+        }
+        long currentNanos = Math.max(latestNanos, sampling ? nowNanos - sampleNanos : 0);
+        return Math.min(currentNanos, PAUSE_ROUND_TRIPS * shortestNanos);
     }
 
     /// For how long nothing has been acknowledged although bytes are outstanding.

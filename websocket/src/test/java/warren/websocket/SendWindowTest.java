@@ -14,6 +14,8 @@ final class SendWindowTest {
     private static final long MILLI = 1_000_000;
 
     private final SendWindow window = new SendWindow();
+    private long nowNanos;
+    private int sentBytes;
 
     /// The link has an unlimited buffer, like a chain of proxies.
     @ParameterizedTest
@@ -60,6 +62,42 @@ final class SendWindowTest {
             assertTrue(window.acknowledge(total, now));
         }
         assertTrue(window.room() > 20 * SendWindow.MIN, window.room() + " bytes");
+    }
+
+    /// Sends a full window, which is acknowledged after the given time. Returns the new size.
+    private int exchange(long roundTripMillis) {
+        int bytes = window.room();
+        window.sent(bytes, nowNanos);
+        sentBytes += bytes;
+        nowNanos += roundTripMillis * MILLI;
+        assertTrue(window.acknowledge(sentBytes, nowNanos));
+        return window.room();
+    }
+
+    @Test
+    void shrinksForAQueueButNotForAPause() {
+        exchange(200);
+        int size = exchange(200);
+        assertEquals(size, exchange(600));
+        size = exchange(200);
+        assertEquals(size, exchange(600));
+        assertEquals(size / 2, exchange(600));
+    }
+
+    /// The [SendQueue] keeps packets for this long, so that they outlast a pause but not an outage.
+    @Test
+    void theRoundTripIncludesAPause() {
+        assertEquals(0, window.roundTripNanos(nowNanos));
+        exchange(200);
+        assertEquals(200 * MILLI, window.roundTripNanos(nowNanos + 5000 * MILLI), "idle");
+        exchange(500);
+        assertEquals(500 * MILLI, window.roundTripNanos(nowNanos));
+        exchange(200);
+
+        window.sent(window.room(), nowNanos);
+        assertEquals(200 * MILLI, window.roundTripNanos(nowNanos + 100 * MILLI));
+        assertEquals(450 * MILLI, window.roundTripNanos(nowNanos + 450 * MILLI));
+        assertEquals(600 * MILLI, window.roundTripNanos(nowNanos + 5000 * MILLI));
     }
 
     @Test
