@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class GeneratorTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
@@ -111,6 +113,35 @@ final class GeneratorTest {
                             "(?s).*(release|upgrade|websocket|device|allow|forget|until|also|service).*"),
                     "seed " + seed + "\n" + text);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "proxy, '', birch, true",
+        "proxy release=44c7da73, '', birch, false",
+        "proxy release=542508b9, '', alder, false",
+        "proxy release=542508b9, '', cedar, true",
+        "proxy release=542508b9, upgrade birch, birch, true",
+        "symmetric release=542508b9, '', birch, true",
+        "symmetric release=542508b9, inject birch drop-udp, birch, false"
+    })
+    void onlyTheWebSocketOfAnEarlierReleaseIsNeverDelayed(
+            String birch, String before, String delayed, boolean permitted) {
+        World world = Worlds.cluster("websocket=443", birch, "public", before);
+        Step delay = Step.parse("inject " + delayed + " delay millis=1000");
+        assertEquals(permitted, new Preconditions(world).permit(delay));
+    }
+
+    @Test
+    void anEarlierReleaseIsNotForcedOntoADelayedWebSocket() {
+        World world =
+                Worlds.cluster(
+                        "websocket=443",
+                        "symmetric release=542508b9",
+                        "symmetric",
+                        "inject alder delay millis=1000");
+        assertFalse(new Preconditions(world).permit(Step.parse("inject birch drop-udp")));
+        assertTrue(new Preconditions(world).permit(Step.parse("inject cedar drop-udp")));
     }
 
     @Test

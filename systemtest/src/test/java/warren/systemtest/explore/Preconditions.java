@@ -25,7 +25,10 @@ record Preconditions(World world) {
             case CHECK -> !world.nodes().isEmpty();
             case REPAIR -> world.has(step.node(), step.fault());
             case LEAVE -> world.isEvicted(step.node());
-            default -> isOperable(step.node()) && permitOn(world.node(step.node()), step);
+            default ->
+                    isOperable(step.node())
+                            && permitOn(world.node(step.node()), step)
+                            && !new Connectivity(world.after(step)).delaysEarlierWebSocket();
         };
     }
 
