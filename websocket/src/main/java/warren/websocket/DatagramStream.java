@@ -48,10 +48,10 @@ final class DatagramStream implements Closeable {
     private final Condition due = lock.newCondition();
 
     @GuardedBy("lock")
-    private final SendQueue queue = new SendQueue();
+    private final SendWindow window = new SendWindow();
 
     @GuardedBy("lock")
-    private final SendWindow window = new SendWindow();
+    private final SendQueue queue = new SendQueue(window);
 
     /// The total bytes of datagrams received, including their headers. The count wraps around.
     @GuardedBy("lock")
@@ -118,7 +118,7 @@ final class DatagramStream implements Closeable {
     boolean isDead(long nowNanos) {
         lock.lock();
         try {
-            queue.dropOld(window.roundTripNanos(nowNanos), nowNanos);
+            queue.dropOld(nowNanos);
             return nowNanos - heardNanos > IDLE_NANOS
                     || window.stalledNanos(nowNanos) > STALL_NANOS;
         } finally {
@@ -206,9 +206,7 @@ final class DatagramStream implements Closeable {
         try {
             long nowNanos = System.nanoTime();
             message.putInt(received);
-            queue.dropOld(window.roundTripNanos(nowNanos), nowNanos);
-            queue.drainTo(message, window.room());
-            window.sent(message.position() - Integer.BYTES, nowNanos);
+            queue.drainTo(message, nowNanos);
             acknowledged = received;
             sentNanos = nowNanos;
             return canSend();

@@ -53,6 +53,13 @@ final class SendQueue {
     /// one full message.
     private final int[] lead = new int[classes.size()];
 
+    private final SendWindow window;
+
+    /// @param window limits what the queue sends, and tells it the round trip
+    SendQueue(SendWindow window) {
+        this.window = window;
+    }
+
     boolean isEmpty() {
         return control.isEmpty() && small.isEmpty() && bulk.isEmpty();
     }
@@ -75,35 +82,39 @@ final class SendQueue {
         queue.add(packet);
     }
 
-    /// No packet expires in less than one round trip, because a full window takes that long to
-    /// open. On a slow path, the end of every burst would otherwise be lost.
-    void dropOld(long roundTripNanos, long nowNanos) {
-        dropOld(control, URGENT_CAPACITY, roundTripNanos, nowNanos);
-        dropOld(small, URGENT_CAPACITY, roundTripNanos, nowNanos);
-        dropOld(bulk, 0, roundTripNanos, nowNanos);
+    /// A full window takes a round trip to open, and the sending thread needs a moment more to
+    /// wake. So no packet expires in less than one and a quarter round trips. On a slow path, the
+    /// end of every burst would otherwise be lost.
+    void dropOld(long nowNanos) {
+        long waitNanos = window.roundTripNanos(nowNanos) * 5 / 4;
+        dropOld(control, URGENT_CAPACITY, waitNanos, nowNanos);
+        dropOld(small, URGENT_CAPACITY, waitNanos, nowNanos);
+        dropOld(bulk, 0, waitNanos, nowNanos);
     }
 
     private static void dropOld(
-            ArrayDeque<Packet> queue, int spared, long roundTripNanos, long nowNanos) {
+            ArrayDeque<Packet> queue, int spared, long waitNanos, long nowNanos) {
         while (!queue.isEmpty()
                 && nowNanos - queue.element().queuedNanos
-                        > maxAgeNanos(queue.size() <= spared, roundTripNanos)) {
+                        > maxAgeNanos(queue.size() <= spared, waitNanos)) {
             boolean _ = FREE.offer(queue.remove());
         }
     }
 
-    private static long maxAgeNanos(boolean urgent, long roundTripNanos) {
-        return Math.max(urgent ? MAX_URGENT_AGE_NANOS : MAX_AGE_NANOS, roundTripNanos);
+    private static long maxAgeNanos(boolean urgent, long waitNanos) {
+        return Math.max(urgent ? MAX_URGENT_AGE_NANOS : MAX_AGE_NANOS, waitNanos);
     }
 
-    /// Moves datagrams to a message until `room` is used up or the message is full.
-    void drainTo(ByteBuffer message, int room) {
+    /// Drops expired datagrams, and moves others to a message until the window or the message is
+    /// full. The moved bytes count as sent.
+    void drainTo(ByteBuffer message, long nowNanos) {
+        dropOld(nowNanos);
         int start = message.position();
-        while (!isEmpty() && message.position() - start < room) {
+        while (!isEmpty() && message.position() - start < window.room()) {
             int next = nextClass();
             ArrayDeque<Packet> queue = classes.get(next);
             if (message.remaining() < Datagrams.HEADER + queue.element().length) {
-                return;
+                break;
             }
             Packet packet = queue.remove();
             Datagrams.write(message, packet.channel, packet.bytes, packet.length);
@@ -113,6 +124,7 @@ final class SendQueue {
             }
             boolean _ = FREE.offer(packet);
         }
+        window.sent(message.position() - start, nowNanos);
     }
 
     private int nextClass() {

@@ -2,6 +2,7 @@
 package warren.websocket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
@@ -10,20 +11,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SendQueueTest {
     private static final long MILLI = 1_000_000;
+    private static final List<Integer> BURST = IntStream.range(0, 40).boxed().toList();
 
-    private final SendQueue queue = new SendQueue();
+    private final SendWindow window = new SendWindow();
+    private final SendQueue queue = new SendQueue(window);
+    private int sentBytes;
 
     private void add(int type, int length, int label, long nowNanos) {
         byte[] bytes = ByteBuffer.allocate(length).put((byte) type).putInt(label).array();
         queue.add(Datagrams.TUNNEL, MemorySegment.ofArray(bytes), 0, length, nowNanos);
     }
 
-    private List<Integer> drain() {
-        ByteBuffer message = ByteBuffer.allocate(8 << 20);
-        queue.drainTo(message, Integer.MAX_VALUE);
+    /// Returns the labels of the packets that the window admits.
+    private List<Integer> send(long nowNanos) {
+        ByteBuffer message = ByteBuffer.allocate(SendWindow.MAX);
+        queue.drainTo(message, nowNanos);
+        sentBytes += message.position();
         List<Integer> labels = new ArrayList<>();
         for (int at = 0; at < message.position(); at += Datagrams.HEADER + message.getShort(at)) {
             labels.add(message.getInt(at + 3));
@@ -31,12 +39,37 @@ final class SendQueueTest {
         return labels;
     }
 
+    private void acknowledgeAll(long nowNanos) {
+        assertTrue(window.acknowledge(sentBytes, nowNanos));
+    }
+
+    /// Empties the queue on a path without delay.
+    private List<Integer> drain(long nowNanos) {
+        List<Integer> labels = new ArrayList<>();
+        while (!queue.isEmpty()) {
+            labels.addAll(send(nowNanos));
+            acknowledgeAll(nowNanos);
+        }
+        return labels;
+    }
+
+    /// Measures the round trip, and then queues more packets than the window admits.
+    ///
+    /// @return when the packets were queued
+    private long queueBurst(long roundTripNanos) {
+        add(Datagrams.TRANSPORT, 100, -1, 0);
+        assertEquals(List.of(-1), send(0));
+        acknowledgeAll(roundTripNanos);
+        BURST.forEach(label -> add(Datagrams.TRANSPORT, 1312, label, roundTripNanos));
+        return roundTripNanos;
+    }
+
     @Test
     void probesGoFirstAndThenGossip() {
         add(Datagrams.TRANSPORT, 1312, 3, 0);
         add(Datagrams.TRANSPORT, SendQueue.MAX_GOSSIP, 2, 0);
         add('w', 60, 1, 0);
-        assertEquals(List.of(1, 2, 3), drain());
+        assertEquals(List.of(1, 2, 3), drain(0));
     }
 
     @Test
@@ -45,29 +78,48 @@ final class SendQueueTest {
         add(Datagrams.TRANSPORT, 100, 1, 500 * MILLI);
         add(Datagrams.TRANSPORT, 1312, 2, 999 * MILLI);
         add(Datagrams.TRANSPORT, 1312, 3, 1001 * MILLI);
-        queue.dropOld(0, 1100 * MILLI);
-        assertEquals(List.of(1, 3), drain());
+        assertEquals(List.of(1, 3), drain(1100 * MILLI));
     }
 
-    @Test
-    void onASlowPathABurstWaitsForTheWindow() {
-        add(Datagrams.TRANSPORT, 1312, 0, 0);
-        add(Datagrams.TRANSPORT, 1312, 1, 200 * MILLI);
-        queue.dropOld(1100 * MILLI, 1200 * MILLI);
-        assertEquals(List.of(1), drain());
+    /// The sending thread wakes 2 ms after each event. A later acknowledgement is a pause of TCP.
+    @ParameterizedTest
+    @CsvSource({"20, 20", "99, 99", "150, 150", "150, 450", "2000, 2000", "2000, 6000"})
+    void theEndOfABurstWaitsForTheWindow(long roundTripMillis, long acknowledgedAfterMillis) {
+        long nowNanos = queueBurst(roundTripMillis * MILLI) + 2 * MILLI;
+        List<Integer> labels = send(nowNanos);
+        assertFalse(queue.isEmpty());
+
+        nowNanos += acknowledgedAfterMillis * MILLI;
+        queue.dropOld(nowNanos);
+        acknowledgeAll(nowNanos);
+        labels.addAll(send(nowNanos + 2 * MILLI));
+
+        assertEquals(BURST, labels);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 101", "150, 600", "2000, 8000"})
+    void theEndOfABurstExpiresInAnOutage(long roundTripMillis, long outageMillis) {
+        long nowNanos = queueBurst(roundTripMillis * MILLI);
+        assertFalse(send(nowNanos).isEmpty());
+        assertFalse(queue.isEmpty());
+
+        queue.dropOld(nowNanos + outageMillis * MILLI);
+
+        assertTrue(queue.isEmpty());
     }
 
     @Test
     void aFullQueueKeepsTheNewest() {
         IntStream.range(0, SendQueue.CAPACITY + 5)
                 .forEach(i -> add(Datagrams.TRANSPORT, 1312, i, 0));
-        assertEquals(IntStream.range(5, SendQueue.CAPACITY + 5).boxed().toList(), drain());
+        assertEquals(IntStream.range(5, SendQueue.CAPACITY + 5).boxed().toList(), drain(0));
     }
 
     @Test
     void aFloodOfShortPacketsDoesNotStarveLongOnes() {
         IntStream.range(0, 1000).forEach(_ -> add(Datagrams.TRANSPORT, 1000, 0, 0));
         add(Datagrams.TRANSPORT, 1312, 1, 0);
-        assertTrue(drain().indexOf(1) < 20);
+        assertTrue(drain(0).indexOf(1) < 20);
     }
 }
