@@ -320,6 +320,37 @@ class WhyAgentsTest {
                 why::jsonText);
     }
 
+    /// No earlier command has measured the round trip. BBR pauses each end for two round trips.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    void theFirstCommandOnASlowPathOutlastsThePausesOfBothEnds(int askAfterSeconds)
+            throws IOException {
+        agents.network().slowDown(Duration.ofSeconds(2));
+        pass(40);
+        agents.network().pause(Duration.ofSeconds(8));
+        pass(askAfterSeconds);
+
+        WhyDetail why = why(a, "web", db.address() + ":81");
+
+        assertEquals(
+                Attempt.Outcome.NOTHING_LISTENS,
+                why.attempts().getFirst().outcome(),
+                why::jsonText);
+    }
+
+    @Test
+    void aConnectionToANodeThatHasLongBeenSilentIsTriedOnlyOnce() throws IOException {
+        agents.cutOff(b);
+        pass(40);
+
+        WhyDetail why = why(a, "web", db.address() + ":80");
+
+        assertFalse(why.explanation().good(), why::jsonText);
+        assertEquals(
+                List.of(web.address() + " " + db.address() + ":80"),
+                a.host().namespaces().attempts);
+    }
+
     @Test
     void aSlowPathThatStaysSilentIsReportedBeforeAnOlderCommandGivesUp() throws IOException {
         agents.network().slowDown(Duration.ofSeconds(2));
