@@ -141,21 +141,11 @@ record Connectivity(World world, Set<Exemption> granted) {
                         it -> !world.has(it.name(), FaultKind.POWER_OFF) && webSocket(client, it));
     }
 
-    /// Whether a node of an earlier release uses WebSocket on a path with a `delay`. Those releases
-    /// drop so many packets on such a path that transfers stall.
-    boolean delaysEarlierWebSocket() {
-        return world.nodes().stream()
-                .filter(client -> !client.release().equals(world.tested()))
-                .anyMatch(
-                        client ->
-                                world.nodes().stream()
-                                        .anyMatch(entry -> usesDelayedWebSocket(client, entry)));
-    }
-
-    private boolean usesDelayedWebSocket(Node client, Node entry) {
-        return webSocket(client, entry)
-                && !udp(client, entry, Service.TUNNEL)
-                && Stream.of(client, entry).anyMatch(it -> world.has(it.name(), FaultKind.DELAY));
+    /// Whether a node has no path to an entry point except WebSocket, which a fault may block too.
+    boolean needsWebSocket(Node client, Node entry) {
+        return entry.isEntryPoint()
+                && client.release().hasExtensions()
+                && !udp(client, entry, Service.TUNNEL);
     }
 
     /// Earlier releases stay on any path that answers probes.

@@ -123,9 +123,11 @@ final class GeneratorTest {
         "proxy release=542508b9, '', cedar, true",
         "proxy release=542508b9, upgrade birch, birch, true",
         "symmetric release=542508b9, '', birch, true",
-        "symmetric release=542508b9, inject birch drop-udp, birch, false"
+        "symmetric release=542508b9, inject birch drop-udp, birch, false",
+        "proxy release=542508b9, inject alder drop-https, alder, false",
+        "proxy release=542508b9, inject birch drop-all, birch, false"
     })
-    void onlyTheWebSocketOfAnEarlierReleaseIsNeverDelayed(
+    void aDelayIsRefusedWhereAnEarlierReleaseDependsOnWebSocket(
             String birch, String before, String delayed, boolean permitted) {
         World world = Worlds.cluster("websocket=443", birch, "public", before);
         Step delay = Step.parse("inject " + delayed + " delay millis=1000");
@@ -142,6 +144,15 @@ final class GeneratorTest {
                         "inject alder delay millis=1000");
         assertFalse(new Preconditions(world).permit(Step.parse("inject birch drop-udp")));
         assertTrue(new Preconditions(world).permit(Step.parse("inject cedar drop-udp")));
+    }
+
+    @Test
+    void theWebSocketOfTheReleaseUnderTestIsDelayed() {
+        List<Step> steps =
+                Worlds.steps(
+                        "node alder public websocket=443; node birch proxy; check;"
+                                + " inject birch delay millis=1000");
+        assertEquals(steps, Preconditions.prune(new Release("542508b9"), steps));
     }
 
     @Test

@@ -28,8 +28,26 @@ record Preconditions(World world) {
             default ->
                     isOperable(step.node())
                             && permitOn(world.node(step.node()), step)
-                            && !new Connectivity(world.after(step)).delaysEarlierWebSocket();
+                            && !delaysEarlierWebSocket(world.after(step));
         };
+    }
+
+    /// Whether a node of an earlier release in a mixed cluster needs WebSocket on a path with a
+    /// `delay`. Those releases drop so many packets there that transfers stall. A WebSocket that a
+    /// fault blocks counts too, because a repair is always permitted.
+    private static boolean delaysEarlierWebSocket(World next) {
+        var connectivity = new Connectivity(next);
+        for (Node client : next.nodes()) {
+            for (Node entry : next.nodes()) {
+                if (!client.release().equals(next.tested())
+                        && connectivity.needsWebSocket(client, entry)
+                        && (next.has(client.name(), FaultKind.DELAY)
+                                || next.has(entry.name(), FaultKind.DELAY))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private boolean permitNode(Step step) {
