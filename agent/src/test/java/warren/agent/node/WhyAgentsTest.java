@@ -351,15 +351,26 @@ class WhyAgentsTest {
                 a.host().namespaces().attempts);
     }
 
-    @Test
-    void aSlowPathThatStaysSilentIsReportedBeforeAnOlderCommandGivesUp() throws IOException {
-        agents.network().slowDown(Duration.ofSeconds(2));
+    @ParameterizedTest
+    @CsvSource({
+        "2, true, db:80",
+        "2, false, db:80",
+        "3, true, db:80",
+        "3, false, db:80",
+        "2, true, b",
+        "3, false, b"
+    })
+    void aSlowPathThatStaysSilentIsReportedBeforeAnOlderCommandGivesUp(
+            int roundTripSeconds, boolean measured, String to) throws IOException {
+        agents.network().slowDown(Duration.ofSeconds(roundTripSeconds));
         pass(40);
-        assertTrue(why(a, "web", "db:80").explanation().good());
+        if (measured) {
+            assertTrue(why(a, "web", "db:80").explanation().good());
+        }
 
         agents.network().pause(Duration.ofMinutes(1));
         long startNanos = a.host().nanoTime();
-        WhyDetail why = why(a, "web", "db:80");
+        WhyDetail why = why(a, to.equals("b") ? "a" : "web", to);
 
         assertEquals(Attempt.Outcome.NO_PATH, why.attempts().getFirst().outcome(), why::jsonText);
         Duration time = Duration.ofNanos(a.host().nanoTime() - startNanos);

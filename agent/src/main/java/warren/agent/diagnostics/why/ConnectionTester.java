@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
@@ -19,13 +21,22 @@ import warren.control.api.Diagnosis;
 /// Thread-safe; blocks until a reply or a timeout.
 ///
 /// @param sender null if this node sends
+/// @param limit the longest timeout of an [#attempt] by ping or TCP, however slow the path is
 record ConnectionTester(
-        Host host, DiagnosticClient client, Connection connection, @Nullable Container sender) {
+        Host host,
+        DiagnosticClient client,
+        Connection connection,
+        @Nullable Container sender,
+        Duration limit) {
     /// Pings are sent in groups, so that a single lost packet does not decide.
     private static final int PINGS = 3;
 
     /// How much longer than two round trips a further reply may take.
     private static final Duration MARGIN = Duration.ofMillis(300);
+
+    ConnectionTester limitedTo(Duration newLimit) {
+        return new ConnectionTester(host, client, connection, sender, newLimit);
+    }
 
     /// @param port a TCP port; 0 to ping
     /// @param base the timeout on a fast path
@@ -35,7 +46,8 @@ record ConnectionTester(
             long start = host.nanoTime();
             return answered("a request", client.echoes(peer, 0, base), start);
         }
-        Duration timeout = peer == null ? base : base.plus(client.roundTrip(peer).multipliedBy(2));
+        Duration needed = peer == null ? base : base.plus(client.roundTrip(peer).multipliedBy(2));
+        Duration timeout = Collections.min(List.of(needed, limit));
         try {
             return host.inside(sender, () -> port == 0 ? ping(timeout) : connect(port, timeout));
         } catch (IOException e) {

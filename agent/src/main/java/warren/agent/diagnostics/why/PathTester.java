@@ -48,6 +48,10 @@ public record PathTester(
     /// Allows for an unknown round trip, as to a device or to a node that seems to be silent.
     private static final Duration LONG_TIMEOUT = Duration.ofMillis(3200);
 
+    /// A second attempt through a tunnel that seems to be silent ends this long after the start of
+    /// the test. The commands of version 0.2.0 give up after 20 s, and must still get the report.
+    private static final Duration SILENT_TUNNEL_LIMIT = Duration.ofSeconds(18);
+
     /// Far longer than the timeouts of the tests, which normally end a wait.
     static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -62,10 +66,16 @@ public record PathTester(
     /// @param thorough whether to inspect both ends even if the connection works
     WhyReport test(Connection connection, boolean thorough) throws IOException {
         Member peer = connection.to().node();
-        var tester = new ConnectionTester(host, client, connection, container(connection.from()));
+        var tester =
+                new ConnectionTester(host, client, connection, container(connection.from()), LIMIT);
+        long startNanos = host.nanoTime();
         boolean wasDown = isDown(peer);
         Facts first = firstAttempt(tester, thorough);
-        Facts facts = followUp(tester, first, wasDown && isDown(peer));
+        Duration timeLeft =
+                wasDown && isDown(peer)
+                        ? Duration.ZERO
+                        : SILENT_TUNNEL_LIMIT.minusNanos(host.nanoTime() - startNanos);
+        Facts facts = followUp(tester, first, timeLeft);
         Reply reply = facts.reply;
         if (reply.is(Reply.Kind.REFUSED) && !connection.hasPort()) {
             reply = reply.withoutPort(facts.port.listener() == null && facts.path.fault() == null);
@@ -97,7 +107,7 @@ public record PathTester(
         }
         var tester =
                 new ConnectionTester(
-                        host, client, working.through(stable), container(working.from()));
+                        host, client, working.through(stable), container(working.from()), LIMIT);
         Reply reply = tester.attempt(working.ports().first(), LONG_TIMEOUT);
         return reply.is(Reply.Kind.ANSWERED) || reply.is(Reply.Kind.NOT_TRIED)
                 ? null
@@ -141,16 +151,17 @@ public record PathTester(
 
     /// Gathers more facts about a permitted connection that has failed or could not be tried.
     ///
-    /// @param down whether the destination's node was down both before and after the first attempt
-    private Facts followUp(ConnectionTester tester, Facts first, boolean down) throws IOException {
+    /// @param timeLeft how long a second attempt may take if the tunnel seems to be silent
+    private Facts followUp(ConnectionTester tester, Facts first, Duration timeLeft)
+            throws IOException {
         Connection connection = tester.connection();
         if (!first.isOpen(connection)) {
             // One attempt cannot tell a tunnel that has just failed from a tunnel that is slow.
             boolean maybeSlow =
-                    !down
+                    timeLeft.compareTo(LONG_TIMEOUT) >= 0
                             && !first.port.forbids(connection)
                             && first.reply.is(Reply.Kind.TIMED_OUT);
-            return maybeSlow ? secondAttempt(tester, first) : first;
+            return maybeSlow ? secondAttempt(tester.limitedTo(timeLeft), first) : first;
         }
         if (first.reply.is(Reply.Kind.TIMED_OUT) || first.reply.is(Reply.Kind.REJECTED)) {
             return secondAttempt(tester, first);
