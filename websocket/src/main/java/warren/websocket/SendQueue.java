@@ -83,8 +83,8 @@ final class SendQueue {
     }
 
     /// A full window takes a round trip to open, and the sending thread needs a moment more to
-    /// wake. So no packet expires in less than one and a quarter round trips. On a slow path, the
-    /// end of every burst would otherwise be lost.
+    /// wake. So packets may wait a quarter longer than [SendWindow#roundTripNanos]. On a slow path,
+    /// the end of every burst would otherwise be lost.
     void dropOld(long nowNanos) {
         long waitNanos = window.roundTripNanos(nowNanos) * 5 / 4;
         dropOld(control, URGENT_CAPACITY, waitNanos, nowNanos);

@@ -29,12 +29,16 @@ final class SendQueueTest {
 
     /// Returns the labels of the packets that the window admits.
     private List<Integer> send(long nowNanos) {
-        ByteBuffer message = ByteBuffer.allocate(SendWindow.MAX);
-        queue.drainTo(message, nowNanos);
-        sentBytes += message.position();
         List<Integer> labels = new ArrayList<>();
-        for (int at = 0; at < message.position(); at += Datagrams.HEADER + message.getShort(at)) {
-            labels.add(message.getInt(at + 3));
+        while (!queue.isEmpty() && window.room() > 0) {
+            ByteBuffer message = ByteBuffer.allocate(WebSocketConnection.MAX_MESSAGE);
+            queue.drainTo(message, nowNanos);
+            sentBytes += message.position();
+            for (int at = 0;
+                    at < message.position();
+                    at += Datagrams.HEADER + message.getShort(at)) {
+                labels.add(message.getInt(at + 3));
+            }
         }
         return labels;
     }
