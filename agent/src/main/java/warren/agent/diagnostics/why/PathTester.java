@@ -48,8 +48,8 @@ public record PathTester(
     /// Allows for an unknown round trip, as to a device or to a node that seems to be silent.
     private static final Duration LONG_TIMEOUT = Duration.ofMillis(3200);
 
-    /// A second attempt through a tunnel that seems to be silent ends this long after the start of
-    /// the test. The commands of version 0.2.0 give up after 20 s, and must still get the report.
+    /// A second ping or TCP connection through a silent tunnel times out this long after the start
+    /// of the test at the latest, because the commands of version 0.2.0 give up after 20 s.
     private static final Duration SILENT_TUNNEL_LIMIT = Duration.ofSeconds(18);
 
     /// Far longer than the timeouts of the tests, which normally end a wait.
