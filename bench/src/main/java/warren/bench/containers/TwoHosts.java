@@ -106,10 +106,14 @@ record TwoHosts(
 
     /// Starts an `iperf3` server for one stream.
     void startServer() {
+        // On a slow link, a server outlives its client. A second server would then exit silently.
+        Await.until("the previous iperf3 server exits", () -> !serverListens());
         b.sh("ip netns exec cb iperf3 -s -1 -D");
-        Await.until(
-                "iperf3 listens",
-                () -> b.succeeds("sh", "-c", "ip netns exec cb ss -ltnH | grep -q :5201"));
+        Await.until("iperf3 listens", this::serverListens);
+    }
+
+    private boolean serverListens() {
+        return b.succeeds("sh", "-c", "ip netns exec cb ss -ltnH | grep -q :5201");
     }
 
     /// @param wrapper a command that runs the client, or nothing
