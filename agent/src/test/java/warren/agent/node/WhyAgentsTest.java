@@ -310,14 +310,7 @@ class WhyAgentsTest {
         pass(40);
         assertTrue(why(a, "web", "db:80").explanation().good());
 
-        agents.network().pause(Duration.ofSeconds(13));
-        pass(askAfterSeconds);
-        WhyDetail why = why(a, "web", db.address() + ":81");
-
-        assertEquals(
-                Attempt.Outcome.NOTHING_LISTENS,
-                why.attempts().getFirst().outcome(),
-                why::jsonText);
+        assertFindsClosedPortDespitePause(Duration.ofSeconds(13), askAfterSeconds);
     }
 
     /// No earlier command has measured the round trip. BBR pauses each end for two round trips.
@@ -327,7 +320,13 @@ class WhyAgentsTest {
             throws IOException {
         agents.network().slowDown(Duration.ofSeconds(2));
         pass(40);
-        agents.network().pause(Duration.ofSeconds(8));
+
+        assertFindsClosedPortDespitePause(Duration.ofSeconds(8), askAfterSeconds);
+    }
+
+    private void assertFindsClosedPortDespitePause(Duration pause, int askAfterSeconds)
+            throws IOException {
+        agents.network().pause(pause);
         pass(askAfterSeconds);
 
         WhyDetail why = why(a, "web", db.address() + ":81");
@@ -353,15 +352,15 @@ class WhyAgentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2, true, db:80",
-        "2, false, db:80",
-        "3, true, db:80",
-        "3, false, db:80",
-        "2, true, b",
-        "3, false, b"
+        "2, true, web, db:80",
+        "2, false, web, db:80",
+        "3, true, web, db:80",
+        "3, false, web, db:80",
+        "2, true, a, b",
+        "3, false, a, b"
     })
     void aSlowPathThatStaysSilentIsReportedBeforeAnOlderCommandGivesUp(
-            int roundTripSeconds, boolean measured, String to) throws IOException {
+            int roundTripSeconds, boolean measured, String from, String to) throws IOException {
         agents.network().slowDown(Duration.ofSeconds(roundTripSeconds));
         pass(40);
         if (measured) {
@@ -370,7 +369,7 @@ class WhyAgentsTest {
 
         agents.network().pause(Duration.ofMinutes(1));
         long startNanos = a.host().nanoTime();
-        WhyDetail why = why(a, to.equals("b") ? "a" : "web", to);
+        WhyDetail why = why(a, from, to);
 
         assertEquals(Attempt.Outcome.NO_PATH, why.attempts().getFirst().outcome(), why::jsonText);
         Duration time = Duration.ofNanos(a.host().nanoTime() - startNanos);
