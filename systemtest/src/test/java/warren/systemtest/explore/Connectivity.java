@@ -143,9 +143,7 @@ record Connectivity(World world, Set<Exemption> granted) {
 
     /// Whether a node has no path to an entry point except WebSocket, which a fault may block too.
     boolean needsWebSocket(Node client, Node entry) {
-        return entry.isEntryPoint()
-                && client.release().hasExtensions()
-                && !udp(client, entry, Service.TUNNEL);
+        return supportsWebSocket(client, entry) && !udp(client, entry, Service.TUNNEL);
     }
 
     /// Earlier releases stay on any path that answers probes.
@@ -225,9 +223,12 @@ record Connectivity(World world, Set<Exemption> granted) {
                 && isOpen(one, other, service);
     }
 
+    private static boolean supportsWebSocket(Node client, Node entry) {
+        return entry.isEntryPoint() && client.release().hasExtensions();
+    }
+
     private boolean webSocket(Node client, Node entry) {
-        return entry.isEntryPoint()
-                && client.release().hasExtensions()
+        return supportsWebSocket(client, entry)
                 && isOpen(client, entry, Service.HTTPS)
                 && !staysFrozen(client, FaultKind.FREEZE_WEBSOCKET)
                 && !world.has(entry.name(), FaultKind.TAKE_HTTPS_PORT);
