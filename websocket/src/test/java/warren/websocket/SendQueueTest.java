@@ -57,15 +57,12 @@ final class SendQueueTest {
         return labels;
     }
 
-    /// Measures the round trip, and then queues more packets than the window admits.
-    ///
-    /// @return when the packets were queued
-    private long queueBurst(long roundTripNanos) {
-        add(Datagrams.TRANSPORT, 100, -1, 0);
-        assertEquals(List.of(-1), send(0));
-        acknowledgeAll(roundTripNanos);
-        BURST.forEach(label -> add(Datagrams.TRANSPORT, 1312, label, roundTripNanos));
-        return roundTripNanos;
+    /// Measures the round trip, and then queues more packets than the window admits at time 0.
+    private void queueBurst(long roundTripNanos) {
+        add(Datagrams.TRANSPORT, 100, -1, -roundTripNanos);
+        assertEquals(List.of(-1), send(-roundTripNanos));
+        acknowledgeAll(0);
+        BURST.forEach(label -> add(Datagrams.TRANSPORT, 1312, label, 0));
     }
 
     @Test
@@ -89,7 +86,8 @@ final class SendQueueTest {
     @ParameterizedTest
     @CsvSource({"20, 20", "99, 99", "150, 150", "150, 450", "2000, 2000", "2000, 6000"})
     void theEndOfABurstWaitsForTheWindow(long roundTripMillis, long acknowledgedAfterMillis) {
-        long nowNanos = queueBurst(roundTripMillis * MILLI) + 2 * MILLI;
+        queueBurst(roundTripMillis * MILLI);
+        long nowNanos = 2 * MILLI;
         List<Integer> labels = send(nowNanos);
         assertFalse(queue.isEmpty());
 
@@ -104,11 +102,11 @@ final class SendQueueTest {
     @ParameterizedTest
     @CsvSource({"1, 101", "150, 600", "2000, 8000"})
     void theEndOfABurstExpiresInAnOutage(long roundTripMillis, long outageMillis) {
-        long nowNanos = queueBurst(roundTripMillis * MILLI);
-        assertFalse(send(nowNanos).isEmpty());
+        queueBurst(roundTripMillis * MILLI);
+        assertFalse(send(0).isEmpty());
         assertFalse(queue.isEmpty());
 
-        queue.dropOld(nowNanos + outageMillis * MILLI);
+        queue.dropOld(outageMillis * MILLI);
 
         assertTrue(queue.isEmpty());
     }
