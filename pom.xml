@@ -407,7 +407,7 @@
       <id>no-fast-path</id>
       <properties>
         <test.excludedGroups/>
-        <test>GuardedOverlayTest,VxlanTest,PathMtuTest,DockerNetworkTest</test>
+        <test>GuardedOverlayTest,FailClosedTest,VxlanTest,PathMtuTest,DockerNetworkTest</test>
       </properties>
       <build>
         <plugins>

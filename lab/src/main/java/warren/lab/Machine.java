@@ -195,6 +195,8 @@ public final class Machine implements AutoCloseable {
                 nft flush ruleset # after the links, or containers could exchange unfiltered packets
                 ip route flush proto 119
                 ip -6 route flush proto 119
+                while ip rule delete protocol 119 2>/dev/null; do :; done
+                while ip -6 rule delete protocol 119 2>/dev/null; do :; done
                 umount /run/docker/netns/* 2>/dev/null || true
                 cd /run
                 rm -rf *.pid warren wireguard

@@ -59,11 +59,11 @@ final class HostRoutesTest {
 
     private static void awaitRules(int priority) {
         Await.until(
-                "three rules at " + priority,
+                "the rules are at " + priority,
                 () -> {
                     List<String> ours =
                             rules().lines().filter(line -> line.contains("proto 119")).toList();
-                    return ours.size() == 3
+                    return ours.size() == 20
                             && ours.stream().allMatch(line -> line.startsWith(priority + ":"));
                 });
     }

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.PolicyRules;
 import warren.linux.netfilter.NftChain;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -172,6 +173,7 @@ public record NftRuleset(
         // Each call appends to the chains, so the order matters: counters must see probes under the
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
         ShortcutRules.addTunnel(script, tunnel, ports, counted);
+        MarkRules.add(script, List.of(overlay.getFirst(), overlay.getLast(), nodes));
         rules.addQuarantine();
         SpoofingRules.add(
                 script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));
@@ -267,6 +269,7 @@ public record NftRuleset(
     Set<String> guarantees() {
         Set<String> all = new TreeSet<>();
         all.add("network " + List.of(tunnel, ports.tunnel, overlay, nodes));
+        all.add("mark " + PolicyRules.MARK);
         all.add("served " + new TreeSet<>(served));
         Stream<String> senders = vxlanSenders.stream().map(it -> it.address + " " + it.prefixes);
         all.add("vxlan " + senders.sorted().toList());

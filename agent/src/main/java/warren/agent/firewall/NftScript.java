@@ -28,6 +28,9 @@ final class NftScript {
         PREROUTING("filter hook prerouting priority -300"),
         /// Before Docker's.
         DESTINATION_NAT("nat hook prerouting priority -110"),
+        /// After destination NAT and after the chains in which other programs set marks, but before
+        /// firewalld's reverse path filter at priority 10.
+        MARKING("filter hook prerouting priority 5"),
         /// After all destination NAT. A `nat` chain sees only the first packet of a connection.
         NEW_CONNECTION("nat hook prerouting priority 100"),
         EARLY_INPUT("filter hook input priority -1000"),

@@ -12,8 +12,8 @@ import warren.agent.kernel.NodeNetwork;
 final class ShortcutRules {
     static final String ACCEPT = "accept comment \"shortcut\"";
 
-    private static final String UNDERLAY =
-            "ip saddr != $overlay4 ip daddr != $overlay4 ip daddr != $gateway";
+    private static final String NO_OVERLAY = "ip saddr != $overlay4 ip daddr != $overlay4";
+    private static final String UNDERLAY = NO_OVERLAY + " ip daddr != $gateway";
 
     private ShortcutRules() {}
 
@@ -55,8 +55,12 @@ final class ShortcutRules {
         add(script, Hook.PREROUTING, UNDERLAY);
     }
 
+    static void addMarking(NftScript script) {
+        add(script, Hook.MARKING, NO_OVERLAY);
+    }
+
     static void addPostrouting(NftScript script) {
-        add(script, Hook.POSTROUTING, "ip saddr != $overlay4 ip daddr != $overlay4");
+        add(script, Hook.POSTROUTING, NO_OVERLAY);
     }
 
     /// Add them after the counters of underlay packets.

@@ -15,8 +15,6 @@ import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Route;
 import warren.linux.route.RtnetlinkConstants;
-import warren.linux.sysctl.LinkSetting;
-import warren.linux.sysctl.Sysctl;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -25,7 +23,6 @@ import warren.net.IpPrefix;
 /// traffic from containers is untrusted. Peers are deleted after their routes, so that no packet is
 /// lost.
 public final class KernelPlan {
-    private static final int STRICT_RP_FILTER = 1;
 
     private final DesiredState desired;
     private final Snapshot actual;
@@ -62,23 +59,20 @@ public final class KernelPlan {
     private void settings(Kernel kernel) throws IOException {
         for (DesiredState.Setting setting : desired.settings()) {
             Integer value = kernel.setting(setting.setting(), setting.link());
-            if (value != null
-                    && value != setting.value()
-                    && !isFilterAlreadyLenient(setting, value, kernel)) {
+            if (value != null && !satisfies(value, setting)) {
                 changes.add(new Change.Set(setting.setting(), setting.link(), setting.value()));
             }
         }
     }
 
-    /// Only a strict reverse path filter is changed. Turning one on would cost a route lookup per
-    /// packet. The kernel uses the larger of the link's value and that of `all`.
-    private static boolean isFilterAlreadyLenient(
-            DesiredState.Setting setting, int value, Kernel kernel) throws IOException {
-        if (setting.setting() != LinkSetting.IPV4_RP_FILTER) {
-            return false;
-        }
-        Integer all = kernel.setting(LinkSetting.IPV4_RP_FILTER, Sysctl.ALL);
-        return Math.max(value, all == null ? 0 : all) != STRICT_RP_FILTER;
+    /// A loose reverse path filter (2) may replace a strict one (1), so that Warren does not
+    /// compete
+    /// with the host's defaults for new links. Any value but 0 enables forwarding.
+    private static boolean satisfies(int value, DesiredState.Setting wanted) {
+        return switch (wanted.setting()) {
+            case IPV4_RP_FILTER, IPV6_FORWARDING -> value >= wanted.value();
+            default -> value == wanted.value();
+        };
     }
 
     private void links() {

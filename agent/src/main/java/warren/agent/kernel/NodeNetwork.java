@@ -108,6 +108,10 @@ public record NodeNetwork(
     /// while the tunnel is down, would follow the default route and leave the host.
     private static final int LAST_METRIC = 1_000_000;
 
+    // The modes of the reverse path filter.
+    private static final int STRICT = 1;
+    private static final int LOOSE = 2;
+
     public DesiredState desiredState() {
         DesiredState.Builder desired = new DesiredState.Builder();
         tunnelLink(desired);
@@ -170,6 +174,9 @@ public record NodeNetwork(
 
     private void tunnelLink(DesiredState.Builder desired) {
         desired.link(tunnel, mtu);
+        // Each direction selects VXLAN or the tunnel separately, so a strict filter would drop
+        // replies.
+        filterSources(desired, tunnel, LOOSE);
         desired.set(LinkSetting.IPV6_DISABLE, tunnel, 0);
         desired.addresses.add(address(tunnel, nodeAddress));
         hostAddresses.forEach(host -> desired.addresses.add(address(tunnel, host)));
@@ -178,15 +185,21 @@ public record NodeNetwork(
 
     private void vxlanLink(DesiredState.Builder desired, Link link) {
         desired.link(link, mtu);
+        filterSources(desired, link, LOOSE);
         desired.set(LinkSetting.IPV6_DISABLE, link, 0);
         desired.set(LinkSetting.IPV6_ACCEPT_RA, link, 0);
-        // Each direction selects VXLAN or the tunnel separately, so a strict reverse path filter
-        // would drop replies. The loose one also drops them on a link without an IPv4 address.
-        desired.set(LinkSetting.IPV4_RP_FILTER, tunnel, 2);
-        desired.set(LinkSetting.IPV4_RP_FILTER, link, 2);
+        // The loose reverse path filter is strict on a link without an IPv4 address.
         hostAddresses.stream()
                 .filter(IpAddress::isV4)
                 .forEach(host -> desired.addresses.add(address(link, host)));
+    }
+
+    /// The reverse path filter looks up the route to a packet's source, which [PolicyRules] allows
+    /// only with the ruleset's mark. So the filter must use that mark, and then drops whatever the
+    /// link would forward while the ruleset is missing.
+    private static void filterSources(DesiredState.Builder desired, Link link, int mode) {
+        desired.set(LinkSetting.IPV4_SRC_VALID_MARK, link, 1);
+        desired.set(LinkSetting.IPV4_RP_FILTER, link, mode);
     }
 
     /// IPv4 forwarding depends on the ingress link's setting; IPv6 also needs that of `all`. See
@@ -199,6 +212,7 @@ public record NodeNetwork(
     private void container(DesiredState.Builder desired, Port port) {
         Link host = port.host();
         desired.link(host, mtu);
+        filterSources(desired, host, STRICT);
         desired.set(LinkSetting.IPV6_DISABLE, host, 0);
         desired.set(LinkSetting.IPV6_ACCEPT_RA, host, 0);
         desired.set(LinkSetting.IPV4_FORWARDING, host, 1);
@@ -217,6 +231,7 @@ public record NodeNetwork(
     private void deviceLink(DesiredState.Builder desired, DeviceLink devices) {
         Link link = devices.link();
         desired.link(link, DEVICE_MTU);
+        filterSources(desired, link, STRICT);
         desired.set(LinkSetting.IPV6_DISABLE, link, 1);
         desired.set(LinkSetting.IPV4_FORWARDING, link, 1);
         desired.addresses.add(address(link, GATEWAY_IPV4));

@@ -44,10 +44,10 @@ public final class RouteChecks {
         this.kernel = kernel;
         this.snapshot = kernel.everything();
         this.host = new HostNetwork(snapshot);
-        this.rules = kernel.rules();
+        this.rules = kernel.rules().stream().filter(it -> !PolicyRules.isOurs(it)).toList();
     }
 
-    /// @param prefixes see [PolicyRules#prefixes]
+    /// @param prefixes those of the overlay network and of the node addresses
     public static List<Diagnosis> problems(
             Kernel kernel, List<IpPrefix> prefixes, boolean allowOverlap) throws IOException {
         RouteChecks checks = new RouteChecks(kernel);

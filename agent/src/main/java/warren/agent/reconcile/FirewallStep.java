@@ -173,7 +173,7 @@ public final class FirewallStep {
                 devicePort, deviceDnsPort.getAsInt(), overlay.separate(), all);
     }
 
-    static NftRuleset.Isolation isolation(NetworkMap map) {
+    private static NftRuleset.Isolation isolation(NetworkMap map) {
         ClusterDescriptor cluster = map.cluster();
         List<IpPrefix> here =
                 map.local().attachedAddresses().stream()

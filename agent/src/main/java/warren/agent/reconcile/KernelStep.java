@@ -46,7 +46,7 @@ public final class KernelStep {
     // As of the last [#apply].
     private @Nullable NodeNetwork network;
     private @Nullable DesiredState desired;
-    private boolean isolating;
+
     private @Nullable Link bridge;
     private final Set<Integer> isolatedPorts = new HashSet<>();
 
@@ -79,7 +79,6 @@ public final class KernelStep {
         return network == null
                 || network.mtu() != map.mtu()
                 || network.containers().isEmpty() != map.local().containers().isEmpty()
-                || isolating == FirewallStep.isolation(map).here().isEmpty()
                 || !network.hostAddresses().equals(hostAddresses(map))
                 || !network.peers().equals(peers(map));
     }
@@ -98,9 +97,11 @@ public final class KernelStep {
         if (desired == null && map.cluster().network().flat()) {
             kernel.removeObsoleteRules(); // once, after nftables has taken over from them
         }
-        apply(PolicyRules.changes(NodeAddress.inside(map.cluster()), kernel.rules()), found);
-        isolating = !FirewallStep.isolation(map).here().isEmpty();
-        bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
+
+        bridge =
+                map.local().containers().isEmpty()
+                        ? null
+                        : snapshot.link(NodeNetwork.DOCKER_BRIDGE);
         isolatedPorts.retainAll(
                 snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
         containerEvents.reset(snapshot);
@@ -121,6 +122,8 @@ public final class KernelStep {
                     changes.size(),
                     changes.getFirst());
         }
+        // After the links' settings, without which these rules would drop marked packets too.
+        apply(PolicyRules.changes(NodeAddress.inside(map.cluster()), kernel.rules()), found);
         return snapshot;
     }
 
@@ -139,13 +142,13 @@ public final class KernelStep {
     }
 
     /// Each Docker container has an interface on one bridge, for egress. Docker's firewall drops
-    /// what they send each other there, but not frames with a VLAN tag, with which containers of
-    /// isolated networks could reach each other.
+    /// what they send each other there, but not frames with a VLAN tag, and nothing after a flush
+    /// of
+    /// nftables. Either would be a way around isolated networks and access rules.
     private void isolate(Link link, List<Diagnosis> found) {
         if (bridge == null || link.master() != bridge.index()) {
             isolatedPorts.remove(link.index()); // a port loses its isolation with its bridge
-        } else if (isolating
-                && !isolatedPorts.contains(link.index())
+        } else if (!isolatedPorts.contains(link.index())
                 && apply(List.of(new Change.IsolatePort(link.index())), found)) {
             isolatedPorts.add(link.index());
         }

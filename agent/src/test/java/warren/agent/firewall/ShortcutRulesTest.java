@@ -78,10 +78,10 @@ class ShortcutRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "wg0, true, true, 7",
-        "tunnel, true, false, 6",
-        "tunnel, false, true, 5",
-        "wg0, false, false, 4"
+        "wg0, true, true, 8",
+        "tunnel, true, false, 7",
+        "tunnel, false, true, 6",
+        "wg0, false, false, 5"
     })
     void shortcutsChangeNoVerdictAndNoCounter(String name, boolean input, boolean output, int count)
             throws IOException {

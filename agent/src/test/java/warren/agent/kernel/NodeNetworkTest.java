@@ -55,6 +55,10 @@ class NodeNetworkTest {
                 addr fe80::1/64 dev wr0011223344
                 sysctl IPV4_FORWARDING wg0 = 1
                 sysctl IPV4_FORWARDING wr0011223344 = 1
+                sysctl IPV4_RP_FILTER wg0 = 2
+                sysctl IPV4_RP_FILTER wr0011223344 = 1
+                sysctl IPV4_SRC_VALID_MARK wg0 = 1
+                sysctl IPV4_SRC_VALID_MARK wr0011223344 = 1
                 sysctl IPV6_ACCEPT_RA wr0011223344 = 0
                 sysctl IPV6_FORWARDING wg0 = 1
                 sysctl IPV6_FORWARDING wr0011223344 = 1

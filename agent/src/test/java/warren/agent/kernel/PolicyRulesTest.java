@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import warren.linux.route.Family;
 import warren.linux.route.Rule;
+import warren.linux.route.RuleEntry;
 import warren.net.IpPrefix;
 
 class PolicyRulesTest {
@@ -17,22 +18,45 @@ class PolicyRulesTest {
         kernel.rule(new Rule(Family.INET, priority, Rule.Action.LOOKUP, table));
     }
 
+    /// Returns the priorities of Warren's rules.
     private List<Integer> reconcile(List<IpPrefix> prefixes) {
         PolicyRules.changes(prefixes, kernel.rules()).forEach(kernel::apply);
         assertEquals(List.of(), PolicyRules.changes(prefixes, kernel.rules()));
-        return kernel.rules().stream()
-                .filter(PolicyRules::isOurs)
-                .map(entry -> entry.rule().priority())
-                .toList();
+        return ours().stream().map(entry -> entry.rule().priority()).distinct().toList();
+    }
+
+    private List<RuleEntry> ours() {
+        return kernel.rules().stream().filter(PolicyRules::isOurs).toList();
     }
 
     @Test
-    void addsNothingWithoutPolicyRoutingOrForeignRules() {
-        assertEquals(List.of(), reconcile(OVERLAY));
+    void comesJustBeforeTheMainTableWithoutForeignRules() {
         lookup(0, 255);
         lookup(32766, 254);
         lookup(32767, 253);
-        assertEquals(List.of(), reconcile(OVERLAY));
+
+        assertEquals(List.of(32765), reconcile(OVERLAY));
+    }
+
+    @Test
+    void aDeletedRuleReturnsToItsPlace() {
+        reconcile(OVERLAY);
+        List<RuleEntry> complete = ours();
+        for (RuleEntry rule : complete) {
+            kernel.apply(new Change.DeleteRule(rule));
+            reconcile(OVERLAY);
+            assertEquals(complete, ours());
+        }
+    }
+
+    @Test
+    void precedesARuleForTheOverlayOnlyIfThatRuleUsesTheMainTable() {
+        for (int table : List.of(7, 254)) {
+            Rule rule = new Rule(Family.INET, 100, Rule.Action.LOOKUP, table);
+            kernel.apply(new Change.AddRule(new RuleEntry(rule, OVERLAY.getFirst(), 0)));
+
+            assertEquals(List.of(table == 7 ? 32765 : 99), reconcile(OVERLAY));
+        }
     }
 
     @Test

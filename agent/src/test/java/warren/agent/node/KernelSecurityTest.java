@@ -105,7 +105,8 @@ class KernelSecurityTest {
                 KernelSecurityTest::networksAreIsolated,
                 KernelSecurityTest::aRuleAdmitsOnlyItsClientsAndPorts,
                 () -> trafficIsReadableOnlyOnATrustedLan(path),
-                KernelSecurityTest::noOverlayAddressLeavesByAForeignRoute);
+                KernelSecurityTest::noOverlayAddressLeavesByAForeignRoute,
+                KernelSecurityTest::aFlushedRulesetOpensNothing);
     }
 
     private static void select(String fastPath, String path) {
@@ -214,6 +215,19 @@ class KernelSecurityTest {
         a.assertReaches(web.name, "10.100.0.4");
 
         assertEquals(EMPTY_CAPTURE, capture.stop(_ -> true).length);
+    }
+
+    private static void aFlushedRulesetOpensNothing() {
+        Runnable attempts =
+                () -> {
+                    List.of(a, b).forEach(node -> node.machine().sh("nft flush ruleset"));
+                    List.of(guest, app).forEach(it -> it.send(pings(db) + pings(isolatedB)));
+                };
+        List<Long> before = List.of(db.pingsReceived(), isolatedB.pingsReceived());
+        a.agent().suspendDuring(() -> b.agent().suspendDuring(attempts));
+
+        assertEquals(before, List.of(db.pingsReceived(), isolatedB.pingsReceived()));
+        db.addresses.forEach(address -> a.awaitPing(web.name, address));
     }
 
     /// @param client may ping the target, and does so last, which shows that the count works

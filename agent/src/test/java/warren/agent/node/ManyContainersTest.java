@@ -127,17 +127,12 @@ class ManyContainersTest {
     }
 
     @Test
-    void aNewPortOfDockersBridgeIsIsolatedAtOnce() throws IOException {
+    void aNewPortOfDockersBridgeIsIsolatedAtOnce() {
         FakeKernel kernel = node.host().kernel();
         Link bridge = kernel.addLink(NodeNetwork.DOCKER_BRIDGE, "bridge", 1500, null);
         Link first = kernel.addPort("veth1", bridge);
         agents.pass(Duration.ofSeconds(5));
-        assertFalse(kernel.isIsolated(first));
-        attacher.add("/run/netns/new", COUNT);
-        String isolated = node.saved().cluster().network().separate().address() + "/24";
-        node.daemon()
-                .call(Routes.ATTACH, new AttachRequest("new", "/run/netns/new", isolated, null));
-        assertTrue(kernel.isIsolated(first), "with the first container of an isolated network");
+        assertTrue(kernel.isIsolated(first));
         Link second = kernel.addPort("veth2", bridge);
         agents.pass(Duration.ofMillis(1));
         assertTrue(kernel.isIsolated(second));

@@ -233,6 +233,7 @@ public final class Rtnetlink implements AutoCloseable {
                 Errno.ENOENT);
     }
 
+    /// Deletes the first rule that has all of this rule's selectors, even if it has further ones.
     @CanIgnoreReturnValue
     public boolean ruleDelete(RuleEntry rule) throws IOException {
         return delete(
@@ -242,16 +243,13 @@ public final class Rtnetlink implements AutoCloseable {
                 Errno.ENOENT);
     }
 
-    /// Adds a rule that ignores routes wider than its destination (`suppress_prefixlength`).
+    /// Adds a rule behind the existing rules of its priority.
     public void ruleAdd(RuleEntry rule) throws IOException {
         execute(
                 "rule add " + rule.destination(),
                 RtnetlinkConstants.RTM_NEWRULE,
                 CREATE,
-                RuleCodec.encode(rule)
-                        .u32(
-                                RtnetlinkConstants.FRA_SUPPRESS_PREFIXLEN,
-                                rule.destination().length() - 1));
+                RuleCodec.encode(rule));
     }
 
     /// The rules in the order in which the kernel tries them.

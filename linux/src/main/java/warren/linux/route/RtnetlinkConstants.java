@@ -83,9 +83,13 @@ public final class RtnetlinkConstants {
 
     static final int FIB_RULE_INVERT = 2;
     static final int FRA_DST = 1;
+    static final int FRA_SRC = 2;
+    static final int FRA_IIFNAME = 3;
     static final int FRA_PRIORITY = 6;
+    static final int FRA_FWMARK = 10;
     static final int FRA_SUPPRESS_PREFIXLEN = 14;
     static final int FRA_TABLE = 15;
+    static final int FRA_FWMASK = 16;
     static final int FRA_PROTOCOL = 21;
 
     static final int NDA_DST = 1;

@@ -2,10 +2,10 @@
 package warren.linux.route;
 
 /// A rule of policy routing: what the kernel does with the packets it selects. The selection itself
-/// is left out; [RuleEntry] has the destination. Immutable.
+/// is left out; [RuleEntry] has it. Immutable.
 ///
 /// @param priority rules apply in ascending order
-/// @param table the routing table to use with `LOOKUP`, else 0
+/// @param table the routing table to use with `LOOKUP`; the other actions ignore it
 public record Rule(Family family, int priority, Action action, int table) {
     /// `FR_ACT_*` of `include/uapi/linux/fib_rules.h`. `OTHER` stands for all actions not listed
     /// here.

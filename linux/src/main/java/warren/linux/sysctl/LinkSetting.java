@@ -9,6 +9,8 @@ public enum LinkSetting {
     /// Reverse path filter: 0 off, 1 strict, 2 loose. The kernel uses the larger of the link's
     /// value and that of `all`.
     IPV4_RP_FILTER("ipv4", "rp_filter"),
+    /// Whether the reverse path filter looks up the route with the packet's mark.
+    IPV4_SRC_VALID_MARK("ipv4", "src_valid_mark"),
     /// Whether to answer ARP requests for addresses to which the host would forward.
     IPV4_PROXY_ARP("ipv4", "proxy_arp"),
     /// Whether to accept packets whose source is an address of the host.
@@ -20,6 +22,8 @@ public enum LinkSetting {
     IPV4_TAG("ipv4", "tag"),
     IPV6_DISABLE("ipv6", "disable_ipv6"),
     IPV6_FORWARDING("ipv6", "forwarding"),
+    /// Forwards the link's packets even if `all` does not forward (Linux 6.17).
+    IPV6_FORCE_FORWARDING("ipv6", "force_forwarding"),
     IPV6_ACCEPT_RA("ipv6", "accept_ra"),
     IPV6_ACCEPT_DAD("ipv6", "accept_dad"),
     IPV6_PROXY_NDP("ipv6", "proxy_ndp"),

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.firewall;
+
+import java.util.List;
+import warren.agent.firewall.NftScript.Hook;
+import warren.agent.kernel.PolicyRules;
+import warren.net.IpPrefix;
+
+/// Marks overlay packets while they are routed. [PolicyRules] drops forwarded packets without the
+/// mark, so nothing is forwarded while this table is missing.
+final class MarkRules {
+    private MarkRules() {}
+
+    /// Add these rules before all other rules of the forward hook.
+    ///
+    /// @param prefixes those of the overlay network and of the node addresses
+    static void add(NftScript script, List<IpPrefix> prefixes) {
+        ShortcutRules.addMarking(script);
+        for (IpPrefix prefix : prefixes) {
+            String family = prefix.address().isV4() ? "ip" : "ip6";
+            // Other packets keep an existing mark, so that the administrator's routing rules match.
+            script.add(
+                    Hook.MARKING,
+                    """
+                    %1$s daddr %2$s %1$s saddr %2$s meta mark set meta mark | %3$#x accept
+                    %1$s daddr %2$s meta mark 0 meta mark set %3$#x accept
+                    %1$s saddr %2$s meta mark 0 meta mark set %3$#x accept
+                    """
+                            .formatted(family, prefix, PolicyRules.MARK));
+        }
+        // The host's later rules, and the routing of VXLAN packets, get the original mark back.
+        for (String link : List.of("iifname", "oifname")) {
+            script.add(
+                    Hook.EARLY_FORWARD,
+                    "meta mark & %#x != 0 %s @wr_inside meta mark set meta mark & %#x"
+                            .formatted(PolicyRules.MARK, link, ~PolicyRules.MARK));
+        }
+    }
+}
