@@ -3,6 +3,7 @@ package warren.agent.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,10 @@ public final class ServiceSettings {
     }
 
     /// The UDP port of the WireGuard interface for devices.
+    public List<Integer> servedToNodes() {
+        return get(Settings.SERVE_NODES);
+    }
+
     public int devicePort() {
         return get(Settings.DEVICE_PORT);
     }

@@ -81,7 +81,7 @@ public final class DiagnosticsFeature implements Feature {
                 new NodeMetrics(core, report, perPeer, new PathTraffic(), fastPath::vxlanBytes);
         var transport = new DiagnosticTransport(host, core.socket(), this::handle);
         var client = new DiagnosticClient(host, map, gossip, paths, transport);
-        var ownPorts = new PortInspector(host, map, names, admissions, core.config().served());
+        var ownPorts = new PortInspector(host, map, names, admissions, core.hostPorts());
         var targets = new TargetResolver(map, gossip, names);
         var ports = new PortChecks(targets, client, ownPorts);
         this.ruleList = new RuleList(host, map, names, client);

@@ -2,6 +2,7 @@
 package warren.agent.feature;
 
 import warren.agent.config.AgentConfig;
+import warren.agent.firewall.HostPorts;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.AgentSocket;
 import warren.agent.host.Host;
@@ -38,5 +39,13 @@ public record NodeCore(
 
     public ClusterDescriptor cluster() {
         return saved.cluster();
+    }
+
+    public HostPorts hostPorts() {
+        return new HostPorts(
+                config.served(),
+                config.services().servedToNodes(),
+                config.tunnelPort(),
+                config.joinPort());
     }
 }

@@ -38,9 +38,7 @@ record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) 
                             "ip saddr %s udp dport %d".formatted(subnet, port),
                             "-s %s -p udp --dport %d".formatted(subnet, port),
                             "allow from %s to any port %d proto udp".formatted(subnet, port)));
-            richRules.add(
-                    "--add-rich-rule='rule family=ipv4 source address=%s port port=%d protocol=udp accept'"
-                            .formatted(subnet, port));
+            richRules.add(richRule(subnet, port, "udp"));
         }
         return new AcceptRule("input", matches, String.join(" ", richRules));
     }
@@ -61,9 +59,28 @@ record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) 
     }
 
     /// Not only gossip: agents also fetch the secret and send probes through the tunnel.
-    static AcceptRule agents(IpPrefix nodes) {
-        var match = new Match("ip6", "ip6 saddr " + nodes, "-s " + nodes, "allow from " + nodes);
-        return new AcceptRule("input", List.of(match), trusted(List.of(nodes)));
+    static AcceptRule agents(IpPrefix nodes, HostPorts own) {
+        List<Match> matches = new ArrayList<>();
+        List<String> richRules = new ArrayList<>();
+        for (String protocol : List.of("udp", "tcp")) {
+            List<Integer> ports =
+                    protocol.equals("udp") ? own.agentPorts() : List.of(own.joinPort());
+            String all = ports.stream().map(String::valueOf).collect(Collectors.joining(","));
+            matches.add(
+                    new Match(
+                            "ip6",
+                            "ip6 saddr %s %s dport { %s }".formatted(nodes, protocol, all),
+                            "-s %s -p %s -m multiport --dports %s".formatted(nodes, protocol, all),
+                            "allow from %s to any port %s proto %s"
+                                    .formatted(nodes, all, protocol)));
+            ports.forEach(port -> richRules.add(richRule(nodes, port, protocol)));
+        }
+        return new AcceptRule("input", matches, String.join(" ", richRules));
+    }
+
+    private static String richRule(IpPrefix source, int port, String protocol) {
+        return "--add-rich-rule='rule family=%s source address=%s port port=%d protocol=%s accept'"
+                .formatted(source.address().isV4() ? "ipv4" : "ipv6", source, port, protocol);
     }
 
     static AcceptRule forwarding(List<IpPrefix> prefixes) {

@@ -75,7 +75,7 @@ final class DeviceRules {
     }
 
     /// Admits only devices to the resolver's fallback port. Add it before
-    /// [IsolationRules#addNodeAccess].
+    /// [HostPorts#addTo].
     static void addDnsAccess(NftScript script, NftRuleset.Devices devices) {
         if (devices.usesDnsFallback()) {
             script.add("wr_to_node", dnsQueries(devices) + " accept");

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.problem.ProblemCode;
@@ -72,8 +71,8 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                     finding(
                                     ProblemCode.FIREWALL_DROPS_GOSSIP,
                                     own + "from other nodes' agents",
-                                    "allow traffic from " + rules.nodes(),
-                                    AcceptRule.agents(rules.nodes()))
+                                    "allow Warren's ports from " + rules.nodes(),
+                                    AcceptRule.agents(rules.nodes(), rules.hostPorts()))
                             .because("the packets arrive through the tunnel");
             case FORWARD4 -> forwarding(ProblemCode.FIREWALL_DROPS_FORWARDING, "all IPv4 packets");
             case FORWARD6 -> forwarding(ProblemCode.FIREWALL_DROPS_FORWARDING, "all IPv6 packets");
@@ -127,7 +126,7 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                 ProblemCode.FIREWALL_DROPS_DNS,
                 "firewall drops DNS queries from " + clients,
                 "allow UDP and TCP port " + port + " to " + NodeNetwork.GATEWAY_IPV4,
-                AcceptRule.dns(prefixes(), port));
+                AcceptRule.dns(rules.overlay(), port));
     }
 
     private Diagnosis vxlan(String direction, AcceptRule wanted) {
@@ -140,16 +139,12 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
     }
 
     private Diagnosis forwarding(ProblemCode code, String what) {
-        List<String> prefixes = prefixes().stream().map(IpPrefix::toString).toList();
+        List<String> prefixes = rules.overlay().stream().map(IpPrefix::toString).toList();
         return finding(
                 code,
                 "firewall drops " + what + " between containers",
                 "allow forwarding from and to " + String.join(", ", prefixes),
-                AcceptRule.forwarding(prefixes()));
-    }
-
-    private List<IpPrefix> prefixes() {
-        return Stream.concat(rules.overlay().stream(), Stream.of(rules.nodes())).toList();
+                AcceptRule.forwarding(rules.overlay()));
     }
 
     private Diagnosis finding(ProblemCode code, String cause, String remedy, AcceptRule wanted) {

@@ -5,34 +5,10 @@ import java.util.List;
 import warren.agent.firewall.NftScript.Hook;
 import warren.net.IpPrefix;
 
-/// What containers may reach: their own network, and the ports that the node serves. The rest is
-/// refused with an ICMP error, so that clients do not wait for a timeout.
+/// What containers may reach: their own network. Other networks are refused with
+/// an ICMP error, so that clients do not wait for a timeout.
 final class IsolationRules {
     private IsolationRules() {}
-
-    /// Containers may ping the node, query its resolver, reply to it and use the served ports. This
-    /// applies to all of its addresses, because the host's firewall may not know our interfaces.
-    static void addNodeAccess(NftScript script, List<Integer> served) {
-        script.add(
-                Hook.EARLY_INPUT,
-                """
-                iifname $containers goto wr_to_node
-                iifname != "lo" ip daddr { $overlay4, $gateway } goto wr_to_node
-                iifname != "lo" ip6 daddr $overlay6 goto wr_to_node
-                """);
-        script.add(
-                "wr_to_node",
-                """
-                ct direction reply accept
-                meta l4proto { icmp, icmpv6 } accept
-                ip daddr $gateway meta l4proto { tcp, udp } th dport 53 accept
-                """);
-        if (!served.isEmpty()) {
-            script.set("wr_served", "typeof tcp dport", served.stream());
-            script.add("wr_to_node", "meta l4proto { tcp, udp } th dport @wr_served accept");
-        }
-        script.add("wr_to_node", "$refuse");
-    }
 
     /// Docker gives each container a second interface on its gateway bridge, which must not become
     /// a way around isolation or access rules. Only connections to published ports cross between

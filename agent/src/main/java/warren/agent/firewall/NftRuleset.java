@@ -27,7 +27,6 @@ import warren.net.port.FixedPorts;
 /// @param ports the ports of the tunnel and of path probes
 /// @param vxlanSenders nodes that may send by VXLAN
 /// @param isolation the isolated networks
-/// @param served TCP and UDP ports of this node that containers may reach
 /// @param devices the devices whose gateway is this node
 public record NftRuleset(
         String tunnel,
@@ -38,7 +37,7 @@ public record NftRuleset(
         Ports ports,
         List<VxlanSender> vxlanSenders,
         Isolation isolation,
-        List<Integer> served,
+        HostPorts hostPorts,
         Devices devices,
         AccessFilters access,
         UnusedAddresses unused) {
@@ -53,7 +52,6 @@ public record NftRuleset(
         containers = List.copyOf(containers);
         borrowed = List.copyOf(borrowed);
         vxlanSenders = List.copyOf(vxlanSenders);
-        served = List.copyOf(served);
     }
 
     /// What a node on a trusted subnet may send without encryption.
@@ -193,7 +191,7 @@ public record NftRuleset(
             CounterPair.addOverlay(script, forwards, fib);
         }
         DeviceRules.addDnsAccess(script, devices);
-        IsolationRules.addNodeAccess(script, served);
+        hostPorts.addTo(script);
         if (probed) {
             ProbeRules.addIncoming(script, ports, !senders.isEmpty());
         }
@@ -231,7 +229,7 @@ public record NftRuleset(
                         ports,
                         vxlanSenders,
                         isolation,
-                        served,
+                        hostPorts,
                         devices,
                         access,
                         unused);
@@ -270,7 +268,12 @@ public record NftRuleset(
         Set<String> all = new TreeSet<>();
         all.add("network " + List.of(tunnel, ports.tunnel, overlay, nodes));
         all.add("mark " + PolicyRules.MARK);
-        all.add("served " + new TreeSet<>(served));
+        all.add("served " + new TreeSet<>(hostPorts.served()));
+        all.add(
+                "served to nodes "
+                        + new TreeSet<>(hostPorts.servedToNodes())
+                        + " "
+                        + hostPorts.joinPort());
         Stream<String> senders = vxlanSenders.stream().map(it -> it.address + " " + it.prefixes);
         all.add("vxlan " + senders.sorted().toList());
         containers.forEach(it -> all.add("container " + it.link + " " + it.addresses));

@@ -37,7 +37,7 @@ final class NftTable implements AutoCloseable {
                     new NftRuleset.Ports(1, 2, 3),
                     List.of(),
                     NftRuleset.Isolation.NONE,
-                    List.of(),
+                    new HostPorts(List.of(), List.of(), 1, 4),
                     NftRuleset.Devices.NONE,
                     AccessFilters.NONE,
                     UnusedAddresses.NONE);

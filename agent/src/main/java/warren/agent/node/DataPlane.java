@@ -140,7 +140,7 @@ final class DataPlane implements Feature {
                         core.filter(),
                         device,
                         this::ports,
-                        config.served(),
+                        core.hostPorts(),
                         config.services().devicePort(),
                         names::devicePort);
         var keys = new TunnelKeys(core.saved().identity(), () -> core.gossip().keyring().secrets());

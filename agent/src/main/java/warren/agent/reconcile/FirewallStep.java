@@ -12,6 +12,7 @@ import warren.agent.access.Admissions;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.firewall.HostFirewall;
+import warren.agent.firewall.HostPorts;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.firewall.RulesetProblems;
@@ -42,7 +43,7 @@ public final class FirewallStep {
     private final PacketFilter filter;
     private final Tunnel tunnel;
     private final Supplier<NftRuleset.Ports> ports;
-    private final List<Integer> served;
+    private final HostPorts hostPorts;
     private final int devicePort;
     private final IntSupplier deviceDnsPort;
 
@@ -54,20 +55,19 @@ public final class FirewallStep {
     private List<AddressPlan.Conflict> conflicts = List.of();
     private int securedDnsPort;
 
-    /// @param served the ports of this node that containers may reach
     public FirewallStep(
             Kernel kernel,
             PacketFilter filter,
             Tunnel tunnel,
             Supplier<NftRuleset.Ports> ports,
-            List<Integer> served,
+            HostPorts hostPorts,
             int devicePort,
             IntSupplier deviceDnsPort) {
         this.kernel = kernel;
         this.filter = filter;
         this.tunnel = tunnel;
         this.ports = ports;
-        this.served = served;
+        this.hostPorts = hostPorts;
         this.devicePort = devicePort;
         this.deviceDnsPort = deviceDnsPort;
     }
@@ -128,7 +128,7 @@ public final class FirewallStep {
                         ports.get(),
                         admissions.restrict(senders, map),
                         isolation(map),
-                        served,
+                        hostPorts,
                         devices(map),
                         admissions.filters(),
                         unusedAddresses(map)));

@@ -38,7 +38,7 @@ public record SettingValues(Map<String, Object> values) {
 
     /// Whether a setting has the same effect in both. The order of ports and subnets has no effect.
     public boolean agreesWith(SettingValues other, Setting<?> setting) {
-        if (setting.equals(Settings.SERVE) || setting.equals(Settings.TRUST)) {
+        if (List.of(Settings.SERVE, Settings.SERVE_NODES, Settings.TRUST).contains(setting)) {
             return Set.copyOf((List<?>) get(setting))
                     .equals(Set.copyOf((List<?>) other.get(setting)));
         }

@@ -52,6 +52,8 @@ public final class Settings {
             declare("transport", "auto", oneOf("auto", "websocket"));
     public static final Setting<List<Integer>> SERVE =
             declare("serve", List.of(), SettingParsers::ports);
+    public static final Setting<List<Integer>> SERVE_NODES =
+            declare("serve-nodes", List.of(), SettingParsers::ports);
     public static final Setting<String> FAST_PATH =
             declare("fast-path", "auto", oneOf("auto", "on", "off"));
     public static final Setting<Boolean> ALLOW_OVERLAP =

@@ -39,12 +39,16 @@ class FirewallCommandsTest {
         var input = new NftChain("ip6", "filter", "INPUT", "input");
         var ufw4 = new NftChain("ip", "filter", "ufw-user-input", null);
         var ufw6 = new NftChain("ip6", "filter", "ufw6-user-input", null);
-        var wanted = AcceptRule.agents(IpPrefix.parse("fd00::/48"));
+        var wanted = AcceptRule.agents(IpPrefix.parse("fd00::/48"), Rulesets.FULL.hostPorts());
         assertEquals(
-                "ip6tables -I INPUT -s fd00::/48 -j ACCEPT",
+                "ip6tables -I INPUT -s fd00::/48 -p udp -m multiport --dports 821,822,51820 -j ACCEPT"
+                        + " && ip6tables -I INPUT -s fd00::/48 -p tcp -m multiport --dports 51821 -j ACCEPT",
                 new FirewallCommands(List.of(input, ufw4), List.of()).command(wanted));
         assertEquals(
-                "ufw prepend allow from fd00::/48 && ufw allow from fd00::/48",
+                "ufw prepend %1$s && ufw %1$s && ufw prepend %2$s && ufw %2$s"
+                        .formatted(
+                                "allow from fd00::/48 to any port 821,822,51820 proto udp",
+                                "allow from fd00::/48 to any port 51821 proto tcp"),
                 new FirewallCommands(List.of(input, ufw4, ufw6), List.of()).command(wanted));
     }
 
@@ -64,7 +68,7 @@ class FirewallCommandsTest {
                         List.of(new NftChain("inet", "firewalld", "filter_INPUT", "input")),
                         List.of());
         assertTrue(firewalld.usesDefaultZone(AcceptRule.inbound(1)));
-        assertFalse(firewalld.usesDefaultZone(AcceptRule.agents(Rulesets.FULL.nodes())));
+        assertFalse(firewalld.usesDefaultZone(AcceptRule.forwarding(Rulesets.FULL.overlay())));
         assertFalse(
                 new FirewallCommands(List.of(), List.of()).usesDefaultZone(AcceptRule.inbound(1)));
     }

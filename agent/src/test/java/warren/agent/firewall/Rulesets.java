@@ -25,6 +25,8 @@ final class Rulesets {
         ACCESS
     }
 
+    private static final HostPorts NONE_SERVED = new HostPorts(List.of(), List.of(), 51820, 51821);
+
     static final NftRuleset FULL = without();
 
     private Rulesets() {}
@@ -62,7 +64,9 @@ final class Rulesets {
                 new NftRuleset.Ports(51820, 40000, used.contains(Use.RELAY) ? 40001 : 0),
                 used.contains(Use.VXLAN) ? senders : List.of(),
                 used.contains(Use.ISOLATION) ? isolation : NftRuleset.Isolation.NONE,
-                used.contains(Use.SERVED) ? List.of(9100, 5432) : List.of(),
+                used.contains(Use.SERVED)
+                        ? new HostPorts(List.of(9100, 5432), List.of(22), 51820, 51821)
+                        : NONE_SERVED,
                 used.contains(Use.DEVICES) ? devices() : NftRuleset.Devices.NONE,
                 used.contains(Use.ACCESS) ? access() : AccessFilters.NONE,
                 new UnusedAddresses(
@@ -145,7 +149,7 @@ final class Rulesets {
                 FULL.ports(),
                 FULL.vxlanSenders(),
                 FULL.isolation(),
-                FULL.served(),
+                FULL.hostPorts(),
                 FULL.devices(),
                 FULL.access(),
                 FULL.unused());
@@ -161,7 +165,7 @@ final class Rulesets {
                 FULL.ports(),
                 senders,
                 NftRuleset.Isolation.NONE,
-                List.of(),
+                NONE_SERVED,
                 NftRuleset.Devices.NONE,
                 AccessFilters.NONE,
                 UnusedAddresses.NONE);

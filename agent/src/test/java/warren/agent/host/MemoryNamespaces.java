@@ -102,7 +102,7 @@ public final class MemoryNamespaces {
             return host.has(to) && sender == host && port == 0; // its gateway answers pings
         }
         if (host.has(to)) {
-            return port == 0 || rules.served().contains(port);
+            return port == 0 || rules.hostPorts().served().contains(port);
         }
         return rules.access().targets().stream()
                 .filter(it -> it.address().equals(to))

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.firewall.AccessFilters;
+import warren.agent.firewall.HostPorts;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.UnusedAddresses;
 import warren.cluster.probe.Probe;
@@ -80,7 +81,7 @@ class ProbeSocketTest {
                         new NftRuleset.Ports(PORT, socket.port(), 0),
                         List.of(),
                         NftRuleset.Isolation.NONE,
-                        List.of(),
+                        new HostPorts(List.of(), List.of(), PORT, 51821),
                         NftRuleset.Devices.NONE,
                         AccessFilters.NONE,
                         UnusedAddresses.NONE);

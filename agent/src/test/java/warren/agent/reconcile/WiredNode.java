@@ -31,6 +31,7 @@ import warren.agent.container.Ports;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.steering.FastPathStep;
 import warren.agent.firewall.AccessFilters;
+import warren.agent.firewall.HostPorts;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
@@ -329,7 +330,7 @@ final class WiredNode implements AutoCloseable {
                         filter,
                         tunnel,
                         () -> new NftRuleset.Ports(51820, 40000, 0),
-                        List.of(),
+                        new HostPorts(List.of(), List.of(), 51820, 51821),
                         0,
                         () -> 53);
         routes = new KernelStep(kernel, vxlan);

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.AgentConfig;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Ports;
 import warren.agent.firewall.StableRules;
@@ -134,17 +133,6 @@ public final class PathProblems {
         return ProblemCode.ACCESS_DENIED
                 .of("the access rule of " + target + " refuses " + client + port)
                 .because("the rule is \"" + rule + "\"");
-    }
-
-    static Diagnosis notServed(String node, Ports ports) {
-        return ProblemCode.ACCESS_DENIED
-                .of(Connection.portText(ports) + " of the host is closed to the overlay network")
-                .because(
-                        "containers and other nodes reach only published ports and the ports in the setting `serve`")
-                .fix(
-                        "add %d to `serve` in %s on %s, and then restart the agent"
-                                .formatted(ports.first(), AgentConfig.FILE, node),
-                        "systemctl restart warren");
     }
 
     /// For a refused connection to a destination whose sockets are unknown, such as a device.

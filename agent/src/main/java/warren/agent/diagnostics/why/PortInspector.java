@@ -12,25 +12,21 @@ import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.Ports;
 import warren.agent.diagnostics.remote.Steps;
+import warren.agent.firewall.HostPorts;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
+import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.control.api.PortDetail;
 import warren.net.IpAddress;
 
 /// Finds out whether this node's rules admit a connection, and whether anything listens for it.
 /// Thread-safe.
-///
-/// @param served the ports of the setting `serve`
 public record PortInspector(
-        Host host,
-        LiveMap map,
-        Names names,
-        Supplier<Admissions> admissions,
-        List<Integer> served) {
+        Host host, LiveMap map, Names names, Supplier<Admissions> admissions, HostPorts hostPorts) {
     private static final String ABOUT = "rule";
     private static final String PING = Ports.PING.toString();
 
@@ -52,7 +48,9 @@ public record PortInspector(
         IpAddress hostAddress = now.local().addresses().host();
         IpAddress source = sender.contains(".") ? IpAddress.parse(sender) : null;
         Container container = now.container(target);
-        boolean toHost = hostAddress != null && hostAddress.equals(now.ipv4(target));
+        boolean toHost =
+                target.equals(nodeAddress())
+                        || (hostAddress != null && hostAddress.equals(now.ipv4(target)));
         boolean exempt =
                 source == null
                         ? sender.equals(now.own().id().toString())
@@ -77,8 +75,17 @@ public record PortInspector(
                             who,
                             source,
                             ports);
-        } else if (!exempt && toHost && ports.first() != 0 && !served.contains(ports.first())) {
-            rule = CheckResult.failed(ABOUT, PathProblems.notServed(here, ports));
+        } else if (!exempt && toHost && ports.first() != 0 && !isServed(target, ports)) {
+            rule =
+                    CheckResult.failed(
+                            ABOUT,
+                            source == null
+                                    ? HostPortProblems.closedToNodes(
+                                            here,
+                                            nodeAddress(),
+                                            ports,
+                                            isServed(nodeAddress(), ports))
+                                    : HostPortProblems.closedToContainers(here, ports));
         }
         boolean admitsPing = admitted.stream().anyMatch(Ports.PING::overlaps);
         Integer substitute = admitsPing || ports.first() != 0 ? null : firstTcpPort(admitted);
@@ -94,6 +101,17 @@ public record PortInspector(
                 sockets == null ? null : Objects.toString(sockets.accepting(), null),
                 sockets == null || substitute != null ? null : sockets.closed(),
                 sockets == null ? null : sockets.overloaded());
+    }
+
+    private IpAddress nodeAddress() {
+        return NodeAddress.of(map.get().cluster().id(), map.get().own().id());
+    }
+
+    private boolean isServed(IpAddress target, Ports ports) {
+        return target.equals(nodeAddress())
+                ? hostPorts.isOpenToNodes(
+                        ports.first(), ports.protocols().contains(Ports.Protocol.TCP))
+                : hostPorts.served().contains(ports.first());
     }
 
     /// @param source null for a node

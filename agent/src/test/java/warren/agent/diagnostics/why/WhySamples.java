@@ -34,7 +34,10 @@ public final class WhySamples {
                 PathProblems.denied("db", AccessRule.parse("any"), "node host-a", port, null),
                 PathProblems.denied("db", AccessRule.parse("none"), "web", port, "web"),
                 PathProblems.unconfirmed("db", AccessRule.parse("web"), "web", port, "host-b"),
-                PathProblems.notServed("host-b", port).on("host-b"),
+                HostPortProblems.closedToContainers("host-b", port).on("host-b"),
+                HostPortProblems.closedToNodes(
+                                "host-b", IpAddress.parse("fd11:0:7::2"), port, false)
+                        .on("host-b"),
                 PathProblems.refused(connection),
                 PathProblems.refusedBehindHost(connection),
                 PathProblems.portBlocked(connection, "0.0.0.0", Reply.Kind.TIMED_OUT),

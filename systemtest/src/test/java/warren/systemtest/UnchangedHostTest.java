@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.lab.Await;
+import warren.lab.Lan;
+import warren.lab.Machine;
+import warren.lab.WarrenNode;
+import warren.linux.namespace.NetworkNamespace;
+
+/// Joining a cluster and starting a container open nothing on the host b, and take nothing from it.
+///
+///     ca ── a ─┬─ b ── cb
+///      gateway ┘  └─── office, a second network of b
+@Tag("root")
+final class UnchangedHostTest {
+    @AutoClose private static Lan lan;
+    private static WarrenNode a;
+    private static WarrenNode b;
+    private static Machine gateway;
+    private static String nodeB;
+
+    @BeforeAll
+    static void start() {
+        lan = new Lan();
+        a = Dist.node(lan, "a", 1);
+        b = Dist.node(lan, "b", 2);
+        gateway = lan.gateway("gateway", 9);
+        b.configure("serve = 9100", "serve-nodes = 2222");
+        a.init();
+        b.join(a);
+        a.container("ca", "10.100.0.2");
+        b.container("cb", "10.100.0.3");
+        nodeB = b.json("status").at("/node/address").asString();
+        a.awaitPing("ca", "10.100.0.3");
+    }
+
+    private static boolean connects(String prefix, String address, int port) {
+        return a.machine()
+                .succeeds(
+                        "sh", "-c", prefix + " bash -c '</dev/tcp/%s/%d'".formatted(address, port));
+    }
+
+    private static <T> T on(Machine machine, NetworkNamespace.Work<T, IOException> work)
+            throws IOException {
+        try (NetworkNamespace namespace = NetworkNamespace.open(machine.network())) {
+            return namespace.run(work);
+        }
+    }
+
+    @Test
+    void otherNodesReachOnlyTheListedPorts() throws IOException {
+        String hostB =
+                b.machine().sh("ip -4 -brief address show wg0 | grep -o '10[.]100[.0-9]*'").strip();
+        try (var _ = on(b.machine(), () -> new ServerSocket(22));
+                var _ = on(b.machine(), () -> new ServerSocket(2222));
+                var _ = on(b.machine(), () -> new ServerSocket(9100))) {
+            List<Integer> ports = List.of(22, 2222, 9100, 51821);
+            assertEquals(
+                    List.of(2222, 9100, 51821),
+                    ports.stream().filter(it -> connects("", nodeB, it)).toList());
+            assertEquals(
+                    List.of(9100), ports.stream().filter(it -> connects("", hostB, it)).toList());
+            assertEquals(
+                    List.of(9100),
+                    ports.stream().filter(it -> connects("ip netns exec ca", hostB, it)).toList());
+
+            for (String target : List.of("b:22", "[" + nodeB + "]:22")) {
+                String why = a.warren("why", "a", target).out();
+                assertTrue(why.contains("add 22 to `serve-nodes`"), why);
+            }
+            a.warren("why", "a", "[" + nodeB + "]:2222").orFail();
+        }
+    }
+
+    @Test
+    void anOpenSessionSurvivesWhenItsPortCloses() throws IOException {
+        try (ServerSocket server = on(a.machine(), () -> new ServerSocket(22))) {
+            String nodeA = a.json("status").at("/node/address").asString();
+            a.configure("serve-nodes = 22");
+            a.upgrade(Dist.launcher());
+            Await.until(
+                    "the port is open",
+                    () -> a.machine().sh("nft list table inet warren").contains("wr_served_nodes"));
+            try (Socket client =
+                            on(b.machine(), () -> new Socket(InetAddress.ofLiteral(nodeA), 22));
+                    Socket session = server.accept()) {
+                a.configure();
+                a.upgrade(Dist.launcher());
+                Await.until(
+                        "the port is closed",
+                        () -> !b.machine().succeeds("bash", "-c", "</dev/tcp/" + nodeA + "/22"));
+
+                client.getOutputStream().write(7);
+                session.setSoTimeout((int) Await.TIMEOUT.toMillis());
+                assertEquals(7, session.getInputStream().read());
+            }
+        }
+    }
+}
