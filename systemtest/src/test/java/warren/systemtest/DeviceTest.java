@@ -424,7 +424,7 @@ final class DeviceTest {
         laptop.up(file);
         gateway.stopAgent("TERM");
         Running dnsServer = holdUdpPort(53);
-        Running fallback = holdUdpPort(61053);
+        Running squatter = holdUdpPort(61053);
         machine.sh("iptables -A INPUT -i wrdev -j DROP");
         gateway.startAgent();
 
@@ -436,7 +436,7 @@ final class DeviceTest {
         assertTrue(doctor.jsonText().contains(problem), doctor::jsonText);
         assertTrue(doctor.jsonText().contains("in use by perl (PID "), doctor::jsonText);
 
-        fallback.signal("KILL");
+        squatter.signal("KILL");
         Await.until(
                 "the port is free", () -> !machine.sh("ss -Hlunp sport 61053").contains("perl"));
         gateway.ask(agent -> agent.removeDevice(new DeviceRef("guest")));
@@ -445,14 +445,12 @@ final class DeviceTest {
         assertFalse(gateway.ask(ControlClient::status).jsonText().contains("dns"));
 
         machine.sh(
-                "nft 'table inet own { chain own { type filter hook input priority 0; udp dport 61053 drop; }; }'");
+                "nft 'table inet own { chain own { type filter hook input priority 0; udp dport 53 drop; }; }'");
         gateway.await(
                 "status names the port",
                 agent ->
                         !laptop.reaches("db.warren.internal")
-                                && agent.status()
-                                        .jsonText()
-                                        .contains("allow UDP and TCP port 61053"));
+                                && agent.status().jsonText().contains("allow UDP and TCP port 53"));
         machine.sh("nft delete table inet own; iptables -D INPUT -i wrdev -j DROP");
         dnsServer.signal("KILL");
     }

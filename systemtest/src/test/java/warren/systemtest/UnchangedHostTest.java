@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -105,6 +106,55 @@ final class UnchangedHostTest {
                 client.getOutputStream().write(7);
                 session.setSoTimeout((int) Await.TIMEOUT.toMillis());
                 assertEquals(7, session.getInputStream().read());
+            }
+        }
+    }
+
+    /// The input chain is what the manual asks of a firewall. The NAT rules are Docker's for `-p
+    /// 53:53`.
+    @Test
+    void port53StaysFreeAndQueriesPassAFirewallThatKnowsOnlyThatPort() throws IOException {
+        b.container("plain", null);
+        b.machine()
+                .sh(
+                        """
+                        nft -f - <<EOF
+                        table ip own {
+                            chain inbound {
+                                type filter hook input priority 0;
+                                ip daddr 169.254.1.1 th dport != 53 drop
+                            }
+                            chain published {
+                                type nat hook prerouting priority -100;
+                                fib daddr type local meta l4proto { tcp, udp } th dport 53 dnat to 10.9.0.9
+                            }
+                            chain published_locally {
+                                type nat hook output priority -100;
+                                fib daddr type local meta l4proto { tcp, udp } th dport 53 dnat to 10.9.0.9
+                            }
+                        }
+                        EOF
+                        """);
+        try (var _ = on(b.machine(), () -> new ServerSocket(53));
+                var _ = on(b.machine(), () -> new DatagramSocket(53))) {
+            awaitAnswers();
+            b.machine().sh("nft delete table ip own");
+            awaitAnswers();
+        }
+    }
+
+    /// Without its own rules, a container queries the host, as under gVisor.
+    private static void awaitAnswers() {
+        for (String client :
+                List.of("", "ip netns exec plain nft flush ruleset; ip netns exec plain")) {
+            for (String transport : List.of("+notcp", "+tcp")) {
+                String query =
+                        client
+                                + " dig +short +time=1 +tries=1 @169.254.1.1 ca.warren.internal "
+                                + transport;
+                Await.until(
+                        query,
+                        () -> b.machine().run("sh", "-c", query).out().equals("10.100.0.2\n"));
             }
         }
     }

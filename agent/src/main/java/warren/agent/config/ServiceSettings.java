@@ -36,11 +36,11 @@ public final class ServiceSettings {
         return Ipv6Answers.valueOf(get(Settings.DNS_IPV6).toUpperCase(Locale.ROOT));
     }
 
-    /// The UDP port of the WireGuard interface for devices.
     public List<Integer> servedToNodes() {
         return get(Settings.SERVE_NODES);
     }
 
+    /// The UDP port of the WireGuard interface for devices.
     public int devicePort() {
         return get(Settings.DEVICE_PORT);
     }

@@ -21,9 +21,6 @@ public interface DnsListeners extends Closeable {
     /// Why programs on the host cannot resolve names, one sentence each.
     List<String> hostProblems();
 
-    /// The port of the containers' gateway address to which devices' queries must be redirected.
-    int devicePort();
-
     /// Whether devices can resolve names, or the node has none.
     boolean servesDevices();
 

@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
@@ -24,7 +23,11 @@ import warren.net.IpAddress;
 /// The real sockets: in each container, on the containers' gateway and on the host's loopback.
 public final class LinuxDnsListeners implements DnsListeners {
     private static final IpAddress LOCALHOST = IpAddress.parse("127.0.0.1");
-    public static final int HOST_PORT = 61053;
+
+    /// Not 53, which a DNS server on the host may need. The ruleset leads queries for port 53 of
+    /// the
+    /// gateway here.
+    public static final int HOST_PORT = ContainerDnsRules.PORT;
 
     private final DnsListener.Shared shared;
     private final Upstream upstream;
@@ -35,12 +38,7 @@ public final class LinuxDnsListeners implements DnsListeners {
 
     private final Map<IpAddress, Failure> hostProblems = new ConcurrentHashMap<>();
 
-    /// Serves devices if another program had port 53. It stays open while there are devices,
-    /// because conntrack keeps redirecting their open flows here. Written under `this`.
-    private volatile @Nullable DnsListener fallback;
-
-    /// Why devices are served at neither port; empty if they are.
-    private volatile List<Failure> deviceFailures = List.of();
+    private volatile boolean hasDevices;
 
     public LinuxDnsListeners(DnsHandler handler, DnsHandler inContainers, RandomGenerator random)
             throws IOException {
@@ -59,42 +57,17 @@ public final class LinuxDnsListeners implements DnsListeners {
     @Override
     public synchronized void serve(Collection<Container> attached, boolean devices) {
         containers.serve(attached);
-        listen(LOCALHOST, HOST_PORT, LinuxDnsListeners::refuse);
+        listen(LOCALHOST, LinuxDnsListeners::refuse);
         if (!attached.isEmpty() || devices) { // only their links have the gateway's address
-            listen(NodeNetwork.GATEWAY_IPV4, ContainerDnsRules.DNS_PORT, upstream);
+            listen(NodeNetwork.GATEWAY_IPV4, upstream);
         }
-        if (!devices) {
-            closeFallback();
-        }
-        boolean served = fallback != null || onHost.containsKey(NodeNetwork.GATEWAY_IPV4);
-        deviceFailures = devices && !served ? openFallback() : List.of();
+        hasDevices = devices;
     }
 
     /// Searching for the port's holder is slow, so it waits until the failure is reported.
-    private record Failure(IOException cause, IpAddress address, int port) {
+    private record Failure(IOException cause, IpAddress address) {
         String explain() {
-            return PortHolder.explainEither(cause, address, port);
-        }
-    }
-
-    /// Port 53 is preferred, because operators have opened that port in their firewalls.
-    ///
-    /// @return why neither port can be used; empty on success
-    private List<Failure> openFallback() {
-        try {
-            fallback = open(NodeNetwork.GATEWAY_IPV4, HOST_PORT, upstream);
-            return List.of();
-        } catch (IOException e) {
-            return List.of(
-                    Objects.requireNonNull(hostProblems.get(NodeNetwork.GATEWAY_IPV4)),
-                    new Failure(e, NodeNetwork.GATEWAY_IPV4, HOST_PORT));
-        }
-    }
-
-    private void closeFallback() {
-        if (fallback != null) {
-            fallback.close();
-            fallback = null;
+            return PortHolder.explainEither(cause, address, HOST_PORT);
         }
     }
 
@@ -103,21 +76,17 @@ public final class LinuxDnsListeners implements DnsListeners {
         return CompletableFuture.completedFuture(query.respond(DnsHeader.REFUSED));
     }
 
-    private void listen(IpAddress address, int port, Upstream next) {
+    private void listen(IpAddress address, Upstream next) {
         if (onHost.containsKey(address)) {
             return;
         }
         try {
-            onHost.put(address, open(address, port, next));
+            InetSocketAddress local = new InetSocketAddress(address.toInetAddress(), HOST_PORT);
+            onHost.put(address, DnsListener.open(shared, local, LinuxDnsListeners::client, next));
             hostProblems.remove(address);
         } catch (IOException e) {
-            hostProblems.put(address, new Failure(e, address, port));
+            hostProblems.put(address, new Failure(e, address));
         }
-    }
-
-    private DnsListener open(IpAddress address, int port, Upstream next) throws IOException {
-        InetSocketAddress local = new InetSocketAddress(address.toInetAddress(), port);
-        return DnsListener.open(shared, local, LinuxDnsListeners::client, next);
     }
 
     /// Programs on the host count as one client, whichever loopback address they use.
@@ -137,19 +106,18 @@ public final class LinuxDnsListeners implements DnsListeners {
     }
 
     @Override
-    public int devicePort() {
-        return fallback == null ? ContainerDnsRules.DNS_PORT : HOST_PORT;
-    }
-
-    @Override
     public boolean servesDevices() {
-        return deviceFailures.isEmpty();
+        return deviceFailure() == null;
     }
 
     @Override
     public @Nullable String deviceProblem() {
-        List<String> causes = deviceFailures.stream().map(Failure::explain).toList();
-        return causes.isEmpty() || lacksGatewayAddress() ? null : String.join(", and ", causes);
+        Failure failure = deviceFailure();
+        return failure == null || lacksGatewayAddress() ? null : failure.explain();
+    }
+
+    private @Nullable Failure deviceFailure() {
+        return hasDevices ? hostProblems.get(NodeNetwork.GATEWAY_IPV4) : null;
     }
 
     /// The address is missing if the devices' link could not be set up, which has its own report.
@@ -170,7 +138,7 @@ public final class LinuxDnsListeners implements DnsListeners {
     @Override
     public synchronized void close() throws IOException {
         containers.close();
-        closeFallback();
+
         onHost.values().forEach(DnsListener::close);
         shared.poller().close();
     }

@@ -32,9 +32,6 @@ enum CounterPair {
     /// At the port for devices.
     DEVICES_IN,
 
-    /// Devices' queries at the resolver's fallback port.
-    DEVICE_DNS,
-
     /// From the WebSocket process to the relay, on the loopback interface of an entry point.
     WEBSOCKET_TO_RELAY;
 
@@ -69,10 +66,6 @@ enum CounterPair {
         }
         if (!devices.all().isEmpty()) {
             DEVICES_IN.addInput(script, "udp dport " + devices.port());
-        }
-        // Counted here, because a shortcut skips later rules for high ports.
-        if (devices.usesDnsFallback()) {
-            DEVICE_DNS.addInput(script, DeviceRules.dnsQueries(devices));
         }
         if (!senders.isEmpty()) {
             script.set(

@@ -2,7 +2,6 @@
 package warren.agent.firewall;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import warren.agent.firewall.NftScript.Hook;
 import warren.agent.kernel.NodeNetwork;
 import warren.net.IpPrefix;
@@ -10,7 +9,7 @@ import warren.net.IpPrefix;
 /// Confines each device to its network, whatever its `AllowedIPs` say. Without these rules, its
 /// packets are dropped like any others with an overlay address on a foreign interface.
 final class DeviceRules {
-    private static final String LINK = NftScript.quote(NodeNetwork.DEVICE_LINK);
+    static final String LINK = NftScript.quote(NodeNetwork.DEVICE_LINK);
 
     private DeviceRules() {}
 
@@ -58,34 +57,6 @@ final class DeviceRules {
             script.add("wr_from_device", check);
             script.add(Hook.POSTROUTING, "oifname " + LINK + " " + check);
         }
-    }
-
-    /// Redirects DNS queries to the containers' resolver. Devices cannot use its own address, which
-    /// is link-local.
-    static void addDnsRedirect(NftScript script, NftRuleset.Devices devices) {
-        String servers =
-                devices.all().stream()
-                        .map(it -> it.dnsServer().toString())
-                        .distinct()
-                        .collect(Collectors.joining(", "));
-        script.add(
-                Hook.DESTINATION_NAT,
-                "iifname %s ip daddr { %s } meta l4proto { tcp, udp } th dport 53 dnat ip to $gateway:%d"
-                        .formatted(LINK, servers, devices.dnsPort()));
-    }
-
-    /// Admits only devices to the resolver's fallback port. Add it before
-    /// [HostPorts#addTo].
-    static void addDnsAccess(NftScript script, NftRuleset.Devices devices) {
-        if (devices.usesDnsFallback()) {
-            script.add("wr_to_node", dnsQueries(devices) + " accept");
-        }
-    }
-
-    /// Matches devices' queries after the redirect.
-    static String dnsQueries(NftRuleset.Devices devices) {
-        return "iifname %s ip daddr $gateway meta l4proto { tcp, udp } th dport %d"
-                .formatted(LINK, devices.dnsPort());
     }
 
     private static List<IpPrefix> networks(NftRuleset.Devices devices) {

@@ -104,11 +104,10 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
             case VXLAN_OUT -> vxlan("outbound", AcceptRule.outboundTo(VxlanDevice.PORT));
             case DNS ->
                     dns(
-                            rules.devices().all().isEmpty() || rules.devices().usesDnsFallback()
+                            rules.devices().all().isEmpty()
                                     ? "containers"
                                     : "containers and devices",
                             ContainerDnsRules.DNS_PORT);
-            case DEVICE_DNS -> dns("devices", rules.devices().dnsPort());
             case NEIGHBOUR_DISCOVERY ->
                     finding(
                                     ProblemCode.FIREWALL_DROPS_NDP,

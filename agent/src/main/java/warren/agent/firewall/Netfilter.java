@@ -51,8 +51,8 @@ public final class Netfilter implements PacketFilter {
         }
         monitor.watch(wanted, table.generation(), table.countingSince());
         nodeRules = new ArrayList<>(HostFirewall.nodeRules(wanted.nodes()));
-        if (wanted.devices().usesDnsFallback()) {
-            nodeRules.addAll(Iptables.dnsRules(wanted.devices().dnsPort()));
+        if (missing().contains(NftFeature.PORT_REWRITING)) { // see ResolverRules
+            nodeRules.addAll(Iptables.dnsRules(ContainerDnsRules.PORT));
         }
         inherited.forget(wanted);
     }

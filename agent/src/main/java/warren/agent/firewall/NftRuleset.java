@@ -110,19 +110,12 @@ public record NftRuleset(
     }
 
     /// @param port the UDP port of their WireGuard interface
-    /// @param dnsPort the port at which the resolver serves them
     /// @param isolated the range that holds the isolated networks; null if there is none
-    public record Devices(
-            int port, int dnsPort, @Nullable IpPrefix isolated, List<DeviceFilter> all) {
-        public static final Devices NONE = new Devices(0, 0, null, List.of());
+    public record Devices(int port, @Nullable IpPrefix isolated, List<DeviceFilter> all) {
+        public static final Devices NONE = new Devices(0, null, List.of());
 
         public Devices {
             all = List.copyOf(all);
-        }
-
-        /// Whether their DNS queries need rules of their own, beyond those for port 53.
-        boolean usesDnsFallback() {
-            return !all.isEmpty() && dnsPort != ContainerDnsRules.DNS_PORT;
         }
     }
 
@@ -190,7 +183,9 @@ public record NftRuleset(
         if (counted) {
             CounterPair.addOverlay(script, forwards, fib);
         }
-        DeviceRules.addDnsAccess(script, devices);
+        if (forwards) {
+            ResolverRules.add(script, devices, missing);
+        }
         hostPorts.addTo(script);
         if (probed) {
             ProbeRules.addIncoming(script, ports, !senders.isEmpty());
@@ -201,9 +196,7 @@ public record NftRuleset(
         if (nat && !containers.isEmpty()) {
             NatRules.addMasquerading(script);
         }
-        if (nat && !devices.all.isEmpty()) {
-            DeviceRules.addDnsRedirect(script, devices);
-        }
+
         if (nat
                 && fib
                 && !missing.contains(NftFeature.REJECT)

@@ -43,6 +43,8 @@ final class NftScript {
         LATE_FORWARD("filter hook forward priority 1000"),
         /// Before conntrack.
         EARLY_OUTPUT("filter hook output priority -300"),
+        /// Before Docker's.
+        OUTPUT_NAT("nat hook output priority -110"),
         LATE_OUTPUT("filter hook output priority 1000"),
         SOURCE_NAT("nat hook postrouting priority 100"),
         /// After source NAT: masqueraded packets and replies from published ports no longer carry

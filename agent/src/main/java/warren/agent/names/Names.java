@@ -259,11 +259,6 @@ public final class Names implements AutoCloseable, Feature {
                 .of(local, gossip.names().all());
     }
 
-    /// See [DnsListeners#devicePort].
-    public int devicePort() {
-        return listeners.devicePort();
-    }
-
     /// Why this node's resolver does not serve its devices; null if it does.
     public @Nullable Diagnosis deviceProblem() {
         String cause = listeners.deviceProblem();

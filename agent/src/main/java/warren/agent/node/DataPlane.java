@@ -141,8 +141,7 @@ final class DataPlane implements Feature {
                         device,
                         this::ports,
                         core.hostPorts(),
-                        config.services().devicePort(),
-                        names::devicePort);
+                        config.services().devicePort());
         var keys = new TunnelKeys(core.saved().identity(), () -> core.gossip().keyring().secrets());
         var tunnel =
                 new TunnelStep(

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import warren.agent.access.Admissions;
 import warren.agent.container.Container;
@@ -45,7 +44,6 @@ public final class FirewallStep {
     private final Supplier<NftRuleset.Ports> ports;
     private final HostPorts hostPorts;
     private final int devicePort;
-    private final IntSupplier deviceDnsPort;
 
     /// The filters of the last ruleset. Deriving one takes two hashes.
     private IdentityHashMap<Container, NftRuleset.SourceFilter> filters = new IdentityHashMap<>();
@@ -53,7 +51,6 @@ public final class FirewallStep {
     // As of the last [#readHost].
     private List<String> forwarding = List.of();
     private List<AddressPlan.Conflict> conflicts = List.of();
-    private int securedDnsPort;
 
     public FirewallStep(
             Kernel kernel,
@@ -61,22 +58,19 @@ public final class FirewallStep {
             Tunnel tunnel,
             Supplier<NftRuleset.Ports> ports,
             HostPorts hostPorts,
-            int devicePort,
-            IntSupplier deviceDnsPort) {
+            int devicePort) {
         this.kernel = kernel;
         this.filter = filter;
         this.tunnel = tunnel;
         this.ports = ports;
         this.hostPorts = hostPorts;
         this.devicePort = devicePort;
-        this.deviceDnsPort = deviceDnsPort;
     }
 
     /// Reads the inputs of the ruleset that only a full pass updates.
     void readHost(NetworkMap map, Snapshot snapshot) throws IOException {
         forwarding = Forwarding.enabledByWarren(snapshot, kernel);
         conflicts = map.local().addresses().conflicts();
-        securedDnsPort = deviceDnsPort.getAsInt();
     }
 
     /// Describes a failure to load the ruleset. Unless an earlier ruleset is still in force, it
@@ -110,8 +104,7 @@ public final class FirewallStep {
 
     /// Whether an input of [#readHost] has changed.
     boolean isOutdated(NetworkMap map) {
-        return securedDnsPort != deviceDnsPort.getAsInt()
-                || !conflicts.equals(map.local().addresses().conflicts());
+        return !conflicts.equals(map.local().addresses().conflicts());
     }
 
     /// Loads the ruleset for the map's containers, without reading the kernel's links.
@@ -169,8 +162,7 @@ public final class FirewallStep {
                             Device.dnsServer(network),
                             device.expires()));
         }
-        return new NftRuleset.Devices(
-                devicePort, deviceDnsPort.getAsInt(), overlay.separate(), all);
+        return new NftRuleset.Devices(devicePort, overlay.separate(), all);
     }
 
     private static NftRuleset.Isolation isolation(NetworkMap map) {

@@ -98,7 +98,7 @@ class NftTableTest {
                                                 Instant.ofEpochSecond(4_000_000_000L + i)))
                         .toList();
         NftScript script = new NftScript(Map.of("drop", "drop"));
-        DeviceRules.addFilters(script, new NftRuleset.Devices(51823, 53, null, all));
+        DeviceRules.addFilters(script, new NftRuleset.Devices(51823, null, all));
         inNamespace(
                 _ -> {
                     Nft.SYSTEM.load(script.text());

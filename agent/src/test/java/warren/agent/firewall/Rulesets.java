@@ -105,7 +105,6 @@ final class Rulesets {
     private static NftRuleset.Devices devices() {
         return new NftRuleset.Devices(
                 51823,
-                61053,
                 IpPrefix.parse("10.100.192.0/18"),
                 List.of(
                         device("10.100.4.8", "10.100.0.0/16", null),

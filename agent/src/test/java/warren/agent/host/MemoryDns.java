@@ -40,11 +40,6 @@ public record MemoryDns(
     }
 
     @Override
-    public int devicePort() {
-        return 53;
-    }
-
-    @Override
     public boolean servesDevices() {
         return true;
     }

@@ -331,8 +331,7 @@ final class WiredNode implements AutoCloseable {
                         tunnel,
                         () -> new NftRuleset.Ports(51820, 40000, 0),
                         new HostPorts(List.of(), List.of(), 51820, 51821),
-                        0,
-                        () -> 53);
+                        0);
         routes = new KernelStep(kernel, vxlan);
     }
 
