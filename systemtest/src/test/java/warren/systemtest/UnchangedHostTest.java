@@ -2,6 +2,7 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -110,6 +111,31 @@ final class UnchangedHostTest {
         }
     }
 
+    @Test
+    void theHostRoutesIpv6OnlyOnceItsAdministratorWantsThat() {
+        b.machine()
+                .sh(
+                        """
+                        ip netns add office
+                        ip link add eth1 up type veth peer name eth0 netns office
+                        ip address add fd77::1/64 dev eth1 nodad
+                        ip -n office link set eth0 up
+                        ip -n office address add fd77::2/64 dev eth0 nodad
+                        ip -n office route add default via fd77::1
+                        """);
+        gateway.sh("ip route add fd77::/64 via fd09::2");
+        b.awaitPing("office", "fd77::1");
+        b.awaitPing("cb", "fd09::9");
+
+        assertFalse(b.reaches("office", "fd09::9"));
+        assertFalse(gateway.succeeds("ping", "-c1", "-W1", "fd77::2"));
+
+        b.machine()
+                .sh(
+                        "sysctl -qw net.ipv6.conf.all.forwarding=1; ip link set eth1 mtu 1499"); // the second starts a pass
+        b.awaitPing("office", "fd09::9");
+    }
+
     /// The input chain is what the manual asks of a firewall. The NAT rules are Docker's for `-p
     /// 53:53`.
     @Test
@@ -122,7 +148,7 @@ final class UnchangedHostTest {
                         table ip own {
                             chain inbound {
                                 type filter hook input priority 0;
-                                ip daddr 169.254.1.1 th dport != 53 drop
+                                ip daddr 169.254.1.1 ct direction original th dport != 53 drop
                             }
                             chain published {
                                 type nat hook prerouting priority -100;

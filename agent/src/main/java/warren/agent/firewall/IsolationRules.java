@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
-import java.util.List;
 import warren.agent.firewall.NftScript.Hook;
 import warren.net.IpPrefix;
 
@@ -12,27 +11,16 @@ final class IsolationRules {
 
     /// Docker gives each container a second interface on its gateway bridge, which must not become
     /// a way around isolation or access rules. Only connections to published ports cross between
-    /// the bridge and the
-    /// overlay. An interface on which Warren enabled forwarding (`borrowed`) forwards no other new
-    /// traffic.
+    /// the bridge and the overlay.
     static void addForwarding(
-            NftScript script,
-            NftRuleset.Isolation isolation,
-            List<String> borrowed,
-            boolean accessRules) {
+            NftScript script, NftRuleset.Isolation isolation, boolean accessRules) {
+
         script.add(
                 Hook.EARLY_FORWARD, "iifname $gwbridge ip daddr $overlay4 jump wr_from_gwbridge");
         // Two rules, because `ct status` never matches a packet without a conntrack entry.
         script.add("wr_from_gwbridge", "ct status dnat return\n$refuse");
         if (accessRules || !isolation.all().isEmpty()) {
             addNetworks(script, isolation, accessRules);
-        }
-        if (!borrowed.isEmpty()) {
-            script.set("wr_borrowed", "typeof iifname", borrowed.stream().map(NftScript::quote));
-            script.add(
-                    Hook.LATE_FORWARD,
-                    "ct state new,invalid,untracked meta nfproto ipv4 iifname @wr_borrowed"
-                            + " oifname != @wr_inside $drop");
         }
     }
 

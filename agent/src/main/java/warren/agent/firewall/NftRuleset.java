@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
 import warren.linux.netfilter.NftChain;
@@ -23,7 +24,7 @@ import warren.net.port.FixedPorts;
 /// @param overlay the overlay network's two prefixes, first IPv4, then IPv6
 /// @param nodes the prefix of all node addresses
 /// @param containers the source filters of this node's containers
-/// @param borrowed interfaces on which IPv4 forwarding was enabled only for the overlay network
+/// @param borrowed the forwarding that was enabled only for the overlay network
 /// @param ports the ports of the tunnel and of path probes
 /// @param vxlanSenders nodes that may send by VXLAN
 /// @param isolation the isolated networks
@@ -33,7 +34,7 @@ public record NftRuleset(
         List<IpPrefix> overlay,
         IpPrefix nodes,
         List<SourceFilter> containers,
-        List<String> borrowed,
+        Forwarding.Borrowed borrowed,
         Ports ports,
         List<VxlanSender> vxlanSenders,
         Isolation isolation,
@@ -50,7 +51,7 @@ public record NftRuleset(
     public NftRuleset {
         overlay = List.copyOf(overlay);
         containers = List.copyOf(containers);
-        borrowed = List.copyOf(borrowed);
+
         vxlanSenders = List.copyOf(vxlanSenders);
     }
 
@@ -174,7 +175,8 @@ public record NftRuleset(
         if (ports.webSocketOnly) {
             TransportRules.closeUdp(script);
         }
-        IsolationRules.addForwarding(script, isolation, borrowed, !access.targets().isEmpty());
+        IsolationRules.addForwarding(script, isolation, !access.targets().isEmpty());
+        TransitRules.add(script, borrowed);
         rules.addFilters(counted ? refused : null, !missing.contains(NftFeature.CONNECTION_LABELS));
         if (counted) {
             CounterPair.addUnderlay(script, ports.relay != 0, senders, devices);
@@ -274,7 +276,10 @@ public record NftRuleset(
         if (!access.equals(AccessFilters.NONE)) {
             all.add("access " + access.digest());
         }
-        borrowed.forEach(link -> all.add("borrowed " + link));
+        borrowed.ipv4().forEach(link -> all.add("borrowed " + link));
+        if (borrowed.ipv6() != null) {
+            all.add("borrowed IPv6");
+        }
         isolation.here.forEach(network -> all.add("isolated " + network));
         return all;
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.Forwarding;
 import warren.agent.problem.ProblemException;
 import warren.control.api.Diagnosis;
 import warren.linux.netfilter.Nftables;
@@ -33,7 +34,8 @@ final class NftTable implements AutoCloseable {
                     List.of(
                             new NftRuleset.SourceFilter(
                                     "wr0", List.of(IpAddress.parse("10.100.0.2")))),
-                    List.of("eth0"),
+                    new Forwarding.Borrowed(
+                            List.of("eth0"), new Forwarding.Ipv6Exceptions(List.of(), List.of())),
                     new NftRuleset.Ports(1, 2, 3),
                     List.of(),
                     NftRuleset.Isolation.NONE,

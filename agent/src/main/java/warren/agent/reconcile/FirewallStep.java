@@ -49,7 +49,7 @@ public final class FirewallStep {
     private IdentityHashMap<Container, NftRuleset.SourceFilter> filters = new IdentityHashMap<>();
 
     // As of the last [#readHost].
-    private List<String> forwarding = List.of();
+    private Forwarding.Borrowed forwarding = Forwarding.Borrowed.NONE;
     private List<AddressPlan.Conflict> conflicts = List.of();
 
     public FirewallStep(
@@ -69,7 +69,7 @@ public final class FirewallStep {
 
     /// Reads the inputs of the ruleset that only a full pass updates.
     void readHost(NetworkMap map, Snapshot snapshot) throws IOException {
-        forwarding = Forwarding.enabledByWarren(snapshot, kernel);
+        forwarding = Forwarding.borrowed(snapshot, kernel, !map.local().containers().isEmpty());
         conflicts = map.local().addresses().conflicts();
     }
 

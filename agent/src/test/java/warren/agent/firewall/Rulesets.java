@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import warren.agent.kernel.Forwarding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -60,7 +61,11 @@ final class Rulesets {
                 prefixes("10.100.0.0/16", "fd22::/48"),
                 IpPrefix.parse("fd11:0:7::/48"),
                 used.contains(Use.CONTAINERS) ? sourceFilters : List.of(),
-                used.contains(Use.BORROWED) ? List.of("eth0", "$drop;}#") : List.of(),
+                used.contains(Use.BORROWED)
+                        ? new Forwarding.Borrowed(
+                                List.of("eth0", "$drop;}#"),
+                                new Forwarding.Ipv6Exceptions(List.of("eth1"), List.of("br0")))
+                        : Forwarding.Borrowed.NONE,
                 new NftRuleset.Ports(51820, 40000, used.contains(Use.RELAY) ? 40001 : 0),
                 used.contains(Use.VXLAN) ? senders : List.of(),
                 used.contains(Use.ISOLATION) ? isolation : NftRuleset.Isolation.NONE,
@@ -160,7 +165,7 @@ final class Rulesets {
                 FULL.overlay(),
                 FULL.nodes(),
                 List.of(),
-                List.of(),
+                Forwarding.Borrowed.NONE,
                 FULL.ports(),
                 senders,
                 NftRuleset.Isolation.NONE,

@@ -26,6 +26,7 @@ import warren.agent.firewall.AccessFilters;
 import warren.agent.firewall.HostPorts;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.UnusedAddresses;
+import warren.agent.kernel.Forwarding;
 import warren.cluster.probe.Probe;
 import warren.lab.Lan;
 import warren.lab.Machine;
@@ -77,7 +78,7 @@ class ProbeSocketTest {
                         List.of(IpPrefix.parse("10.100.0.0/16"), IpPrefix.parse("fd22::/48")),
                         IpPrefix.parse("fd11::/48"),
                         List.of(),
-                        List.of(),
+                        Forwarding.Borrowed.NONE,
                         new NftRuleset.Ports(PORT, socket.port(), 0),
                         List.of(),
                         NftRuleset.Isolation.NONE,

@@ -2,6 +2,8 @@
 package warren.agent.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.io.IOException;
 import java.util.List;
@@ -46,15 +48,40 @@ class ForwardingTest {
         up("eth1");
         assertEquals(
                 "[sysctl IPV4_FORWARDING eth0 = 1, sysctl IPV4_FORWARDING eth1 = 1,"
-                        + " sysctl IPV4_TAG all = 22354, sysctl IPV4_TAG eth0 = 22354,"
+                        + " sysctl IPV4_TAG all = 22326, sysctl IPV4_TAG eth0 = 22354,"
                         + " sysctl IPV4_TAG eth1 = 22354,"
                         + " sysctl IPV6_ACCEPT_RA eth0 = 2, sysctl IPV6_ACCEPT_RA eth1 = 2,"
-                        + " sysctl IPV6_FORWARDING all = 1]",
+                        + " sysctl IPV6_FORWARDING all = 2]",
                 on());
-        assertEquals(
-                List.of("eth0", "eth1"), Forwarding.enabledByWarren(kernel.snapshot(), kernel));
+        assertEquals(List.of("eth0", "eth1"), borrowed().ipv4());
+        assertNotNull(borrowed().ipv6());
         Forwarding.off(kernel.snapshot(), kernel).forEach(kernel::apply);
         assertEquals("[]", settings());
+    }
+
+    private Forwarding.Borrowed borrowed() throws IOException {
+        return Forwarding.borrowed(kernel.snapshot(), kernel, true);
+    }
+
+    @Test
+    void ipv6BelongsToAnAdministratorWhoEnablesItLater() throws IOException {
+        on();
+        kernel.apply(new Change.Set(LinkSetting.IPV6_FORWARDING, "all", 1));
+        on();
+        assertNull(borrowed().ipv6());
+
+        Forwarding.off(kernel.snapshot(), kernel).forEach(kernel::apply);
+        assertEquals(
+                "[sysctl IPV6_ACCEPT_RA eth0 = 2, sysctl IPV6_FORWARDING all = 1]", settings());
+    }
+
+    @Test
+    void ipv6ThatThePreviousReleaseEnabledStaysWarrens() throws IOException {
+        kernel.apply(new Change.Set(LinkSetting.IPV4_TAG, "all", 0x5752));
+        kernel.apply(new Change.Set(LinkSetting.IPV6_FORWARDING, "all", 1));
+        assertNotNull(borrowed().ipv6());
+        on();
+        assertNotNull(borrowed().ipv6());
     }
 
     @Test
@@ -65,7 +92,7 @@ class ForwardingTest {
         }
         String before = settings();
         assertEquals(before, on());
-        assertEquals(List.of(), Forwarding.enabledByWarren(kernel.snapshot(), kernel));
+        assertEquals(Forwarding.Borrowed.NONE, borrowed());
         Forwarding.off(kernel.snapshot(), kernel).forEach(kernel::apply);
         assertEquals(before, settings());
     }
