@@ -32,6 +32,11 @@ record HostUpstream(Servers servers, RandomGenerator random) implements Upstream
         return result;
     }
 
+    @Override
+    public boolean isExternal() {
+        return true;
+    }
+
     private void tryAll(DnsQuery query, CompletableFuture<byte[]> result) {
         try {
             List<Thread> attempts = new ArrayList<>();

@@ -7,4 +7,9 @@ import java.util.concurrent.CompletableFuture;
 public interface Upstream {
     /// Does not block. Always completes normally, with SERVFAIL if no server responds.
     CompletableFuture<byte[]> forward(DnsQuery query);
+
+    /// Whether every query leaves the host. Docker's resolver decides that by itself.
+    default boolean isExternal() {
+        return false;
+    }
 }

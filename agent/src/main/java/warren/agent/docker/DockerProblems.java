@@ -121,7 +121,11 @@ final class DockerProblems {
         String name = network.name();
         return ProblemCode.NETWORK_CONFLICT
                 .of("network %s is disabled because %s got %s first".formatted(name, owner, subnet))
-                .because("the containers of the two networks are not isolated from each other")
+                .because(
+                        "the containers on "
+                                + name
+                                + " are disconnected, so that they cannot reach those on "
+                                + owner)
                 .fix(
                         "stop the containers on "
                                 + name

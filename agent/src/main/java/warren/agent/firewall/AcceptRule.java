@@ -86,7 +86,7 @@ record AcceptRule(String hook, List<Match> matches, @Nullable String firewalld) 
     static AcceptRule forwarding(List<IpPrefix> prefixes) {
         List<Match> matches = new ArrayList<>();
         for (IpPrefix prefix : prefixes) {
-            String family = prefix.address().isV4() ? "ip" : "ip6";
+            String family = NftScript.family(prefix);
             String from = family + " saddr " + prefix;
             String to = family + " daddr " + prefix;
             matches.add(new Match(family, from, "-s " + prefix, "route allow from " + prefix));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.firewall;
 
+import java.util.List;
 import warren.agent.firewall.NftScript.Hook;
 import warren.net.IpPrefix;
 
@@ -17,6 +18,13 @@ final class IsolationRules {
 
         script.add(
                 Hook.EARLY_FORWARD, "iifname $gwbridge ip daddr $overlay4 jump wr_from_gwbridge");
+        // A container that forwards for others, such as a VPN server, does not translate their
+        // stable addresses.
+        for (String links : List.of("$containers", "$gwbridge")) {
+            script.add(
+                    Hook.EARLY_FORWARD,
+                    "ip daddr " + StableRules.RANGE + " iifname " + links + " $refuse");
+        }
         // Two rules, because `ct status` never matches a packet without a conntrack entry.
         script.add("wr_from_gwbridge", "ct status dnat return\n$refuse");
         if (accessRules || !isolation.all().isEmpty()) {
@@ -42,6 +50,13 @@ final class IsolationRules {
         for (IpPrefix network : isolation.here()) {
             script.add(chain, between(network, network, network) + " return");
         }
+        for (IpPrefix network : isolation.internal()) {
+            for (String end : List.of("saddr", "daddr")) {
+                script.add(
+                        chain,
+                        "%s %s %s $refuse".formatted(NftScript.family(network), end, network));
+            }
+        }
         for (IpPrefix range : isolation.all()) {
             String overlay = range.address().isV4() ? "$overlay4" : "$overlay6";
             script.add(chain, between(range, range, overlay) + " $refuse");
@@ -54,6 +69,6 @@ final class IsolationRules {
 
     private static String between(IpPrefix family, Object source, Object destination) {
         return "%1$s saddr %2$s %1$s daddr %3$s"
-                .formatted(family.address().isV4() ? "ip" : "ip6", source, destination);
+                .formatted(NftScript.family(family), source, destination);
     }
 }

@@ -17,7 +17,7 @@ final class MarkRules {
     static void add(NftScript script, List<IpPrefix> prefixes) {
         ShortcutRules.addMarking(script);
         for (IpPrefix prefix : prefixes) {
-            String family = prefix.address().isV4() ? "ip" : "ip6";
+            String family = NftScript.family(prefix);
             // Other packets keep an existing mark, so that the administrator's routing rules match.
             script.add(
                     Hook.MARKING,

@@ -91,12 +91,14 @@ public record NftRuleset(
     /// @param all the IPv4 and IPv6 ranges that hold such networks
     /// @param here the networks with a container on this node. The node forwards nothing between
     ///     the overlay and any other isolated network
-    public record Isolation(List<IpPrefix> all, List<IpPrefix> here) {
-        public static final Isolation NONE = new Isolation(List.of(), List.of());
+    /// @param internal those of `here` whose containers have no external access
+    public record Isolation(List<IpPrefix> all, List<IpPrefix> here, List<IpPrefix> internal) {
+        public static final Isolation NONE = new Isolation(List.of(), List.of(), List.of());
 
         public Isolation {
             all = List.copyOf(all);
             here = List.copyOf(here);
+            internal = List.copyOf(internal);
         }
     }
 
@@ -281,6 +283,7 @@ public record NftRuleset(
             all.add("borrowed IPv6");
         }
         isolation.here.forEach(network -> all.add("isolated " + network));
+        isolation.internal.forEach(network -> all.add("internal " + network));
         return all;
     }
 }

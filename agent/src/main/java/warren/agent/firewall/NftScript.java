@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.kernel.HostNetwork;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// Builds the text of the table in the syntax that every nft since 0.9.8 accepts.
 ///
@@ -92,6 +93,11 @@ final class NftScript {
             throw new IllegalArgumentException("nft cannot match the interface name " + link);
         }
         return '"' + link + '"';
+    }
+
+    /// The keyword that matches addresses of the prefix's IP version.
+    static String family(IpPrefix prefix) {
+        return prefix.address().isV4() ? "ip" : "ip6";
     }
 
     void counter(String name) {

@@ -31,7 +31,7 @@ public record UnusedAddresses(List<Block> blocks, List<IpPrefix> isolated) {
             script.add(Hook.NEW_CONNECTION, UNROUTED + " goto wr_unused");
         }
         for (Block block : blocks) {
-            String family = block.prefix.address().isV4() ? "ip" : "ip6";
+            String family = NftScript.family(block.prefix);
             // The default network's prefix contains the isolated networks.
             String except =
                     isolated.stream()

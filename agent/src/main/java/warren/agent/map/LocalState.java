@@ -23,22 +23,38 @@ public record LocalState(
         AddressUse addresses,
         List<IpPrefix> trusted,
         Map<NodeId, IpAddress> inheritedVxlan,
-        int linkMtu) {
+        int linkMtu,
+        LocalNetworks networks) {
     public static final LocalState NONE =
-            new LocalState(List.of(), List.of(), AddressUse.NONE, List.of(), Map.of(), 0);
+            new LocalState(
+                    List.of(),
+                    List.of(),
+                    AddressUse.NONE,
+                    List.of(),
+                    Map.of(),
+                    0,
+                    LocalNetworks.NONE);
 
     public LocalState withContainers(Collection<Container> next) {
         return new LocalState(
-                List.copyOf(next), devices, addresses, trusted, inheritedVxlan, linkMtu);
+                List.copyOf(next), devices, addresses, trusted, inheritedVxlan, linkMtu, networks);
     }
 
-    /// The devices without an address conflict. The others are disconnected.
+    /// Whether a container gets no routes, because another node keeps its address or another
+    /// network keeps its subnet.
+    public boolean isDisconnected(Container container) {
+        return addresses.hasConflict(container)
+                || networks.displacedAt(container.address()) != null;
+    }
+
+    /// The devices without a conflict over their address or subnet. The others are disconnected.
     public List<Device> admittedDevices() {
         return devices.stream().filter(this::isAdmitted).toList();
     }
 
     public boolean isAdmitted(Device device) {
-        return addresses.holds(Device.allocation(device.name()), device.address());
+        return addresses.holds(Device.allocation(device.name()), device.address())
+                && networks.displacedAt(device.address()) == null;
     }
 
     /// The addresses of all containers and devices.
@@ -51,11 +67,18 @@ public record LocalState(
 
     public LocalState withDevices(List<Device> next) {
         return new LocalState(
-                containers, List.copyOf(next), addresses, trusted, inheritedVxlan, linkMtu);
+                containers,
+                List.copyOf(next),
+                addresses,
+                trusted,
+                inheritedVxlan,
+                linkMtu,
+                networks);
     }
 
     public LocalState withAddresses(AddressUse next) {
-        return new LocalState(containers, devices, next, trusted, inheritedVxlan, linkMtu);
+        return new LocalState(
+                containers, devices, next, trusted, inheritedVxlan, linkMtu, networks);
     }
 
     public LocalState withVxlan(List<IpPrefix> subnets, Map<NodeId, IpAddress> inherited) {
@@ -65,10 +88,17 @@ public record LocalState(
                 addresses,
                 List.copyOf(subnets),
                 Map.copyOf(inherited),
-                linkMtu);
+                linkMtu,
+                networks);
     }
 
     public LocalState withLinkMtu(int next) {
-        return new LocalState(containers, devices, addresses, trusted, inheritedVxlan, next);
+        return new LocalState(
+                containers, devices, addresses, trusted, inheritedVxlan, next, networks);
+    }
+
+    public LocalState withNetworks(LocalNetworks next) {
+        return new LocalState(
+                containers, devices, addresses, trusted, inheritedVxlan, linkMtu, next);
     }
 }

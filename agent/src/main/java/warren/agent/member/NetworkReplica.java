@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
@@ -35,7 +36,7 @@ public final class NetworkReplica {
     private long reserved;
     private long correctedNanos;
     private volatile NetworkTable table = NetworkTable.EMPTY;
-    private volatile Runnable listener = () -> {};
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     NetworkReplica(Host host, Loop loop, Gossip gossip, NodeFiles files) {
         this.host = host;
@@ -51,7 +52,7 @@ public final class NetworkReplica {
 
     /// @param changed runs on the gossip loop and must not block
     public void onChange(Runnable changed) {
-        listener = changed;
+        listeners.add(changed);
     }
 
     /// Saves a definition, then spreads it.
@@ -120,7 +121,7 @@ public final class NetworkReplica {
     void refresh() {
         if (table != gossip.networks()) {
             table = gossip.networks();
-            listener.run();
+            listeners.forEach(Runnable::run);
         }
     }
 

@@ -36,7 +36,7 @@ public final class ClientNames {
     public static Set<NamedAddress> of(LocalState local) {
         Set<NamedAddress> all = new HashSet<>();
         for (Container container : local.containers()) {
-            if (!container.isUnnamed() && !local.addresses().hasConflict(container)) {
+            if (!container.isUnnamed() && !local.isDisconnected(container)) {
                 of(container.names())
                         .forEach(name -> all.add(new NamedAddress(name, container.address())));
             }

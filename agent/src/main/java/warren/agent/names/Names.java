@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
+import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsHeader;
 import warren.agent.dns.DnsListeners;
 import warren.agent.dns.DnsQuery;
+import warren.agent.dns.Upstream;
 import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
 import warren.agent.feature.NodeCore;
@@ -91,9 +93,27 @@ public final class Names implements AutoCloseable, Feature {
                         core.config().runDirectory());
         this.listeners =
                 host.openDns(
-                        queries.counting(resolver),
-                        queries.counting(new StableResolver(resolver, stable)));
+                        queries.counting(confined(resolver)),
+                        queries.counting(confined(new StableResolver(resolver, stable))));
         gossip.names().onChange(stable::wake);
+    }
+
+    /// Keeps the queries of a container that has only internal networks on this host, as Docker
+    /// does.
+    private DnsHandler confined(DnsHandler handler) {
+        Upstream nowhere =
+                query -> CompletableFuture.completedFuture(query.respond(DnsHeader.NXDOMAIN));
+        return (query, client, upstream) -> {
+            NetworkMap now = map.get();
+            boolean internal =
+                    upstream.isExternal()
+                            && client.stream()
+                                    .allMatch(
+                                            it ->
+                                                    now.local().networks().isInternal(it)
+                                                            && now.device(it) == null);
+            return handler.answer(query, client, internal ? nowhere : upstream);
+        };
     }
 
     private void namesChanged() {
@@ -120,7 +140,12 @@ public final class Names implements AutoCloseable, Feature {
         LocalNames next =
                 local.next(
                         now.cluster().network(),
-                        now.local().containers(),
+                        now.local().containers().stream()
+                                .filter(
+                                        it ->
+                                                now.local().networks().displacedAt(it.address())
+                                                        == null)
+                                .toList(),
                         now.local().admittedDevices(),
                         self,
                         host.nanoTime());

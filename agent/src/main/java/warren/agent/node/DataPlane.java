@@ -33,6 +33,7 @@ import warren.agent.peer.PathLoop;
 import warren.agent.peer.SignsOfLife;
 import warren.agent.reconcile.ContainerStep;
 import warren.agent.reconcile.FirewallStep;
+import warren.agent.reconcile.NetworkStep;
 import warren.agent.reconcile.Pass;
 import warren.agent.reconcile.PeerStep;
 import warren.agent.reconcile.Reconciler;
@@ -67,6 +68,7 @@ final class DataPlane implements Feature {
     final Attachments attachments;
 
     private final NodeCore core;
+    private final NetworkStep networks;
     private final Containers containers;
     private final KeyOwners keyOwners;
 
@@ -115,10 +117,12 @@ final class DataPlane implements Feature {
                 new FastPathStep(host, core.kernel(), core.cluster(), config.services().fastPath());
         gateway = new GatewayStep(core, containers);
         publisher = new RecordPublisher(core, trusted, containers);
+        networks = new NetworkStep(core);
         reconciler = newReconciler(containerStep);
         attachments = new Attachments(core, containerStep, reconciler, access);
         core.socket().subscribe(reconciler::receive);
         gossip.names().onChange(reconciler::namesChanged);
+        gossip.networks().onChange(this::wake);
     }
 
     private static Containers loadContainers(NodeCore core, Attacher attacher) throws IOException {
@@ -153,7 +157,10 @@ final class DataPlane implements Feature {
                         keys,
                         keyOwners);
         var peers = new PeerStep(core.host(), core.map(), paths, keyRotation, step, access, tunnel);
-        var pass = new Pass(core, publisher, step, access, firewall, peers, gateway, fastPath);
+        var pass =
+                new Pass(
+                        core, publisher, step, networks, access, firewall, peers, gateway,
+                        fastPath);
         return new Reconciler(core, pass, peers, gateway, grants);
     }
 
@@ -176,6 +183,7 @@ final class DataPlane implements Feature {
         registry.addFindings(
                 Check.CONTAINERS,
                 new ContainerHealth(core.host(), map, containers::unlinked)::problems);
+        networks.register(registry);
         AddressShortage shortage = new AddressShortage();
         registry.addFindings(Check.CONTAINERS, () -> shortage.problems(map.get()));
     }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import warren.agent.access.Admissions;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
@@ -23,6 +24,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
+import warren.agent.map.LocalNetworks;
 import warren.agent.map.NetworkMap;
 import warren.agent.problem.ProblemException;
 import warren.agent.tunnel.Tunnel;
@@ -51,6 +53,7 @@ public final class FirewallStep {
     // As of the last [#readHost].
     private Forwarding.Borrowed forwarding = Forwarding.Borrowed.NONE;
     private List<AddressPlan.Conflict> conflicts = List.of();
+    private List<LocalNetworks.Displaced> displaced = List.of();
 
     public FirewallStep(
             Kernel kernel,
@@ -71,6 +74,7 @@ public final class FirewallStep {
     void readHost(NetworkMap map, Snapshot snapshot) throws IOException {
         forwarding = Forwarding.borrowed(snapshot, kernel, !map.local().containers().isEmpty());
         conflicts = map.local().addresses().conflicts();
+        displaced = map.local().networks().displaced();
     }
 
     /// Describes a failure to load the ruleset. Unless an earlier ruleset is still in force, it
@@ -104,7 +108,8 @@ public final class FirewallStep {
 
     /// Whether an input of [#readHost] has changed.
     boolean isOutdated(NetworkMap map) {
-        return !conflicts.equals(map.local().addresses().conflicts());
+        return !conflicts.equals(map.local().addresses().conflicts())
+                || !displaced.equals(map.local().networks().displaced());
     }
 
     /// Loads the ruleset for the map's containers, without reading the kernel's links.
@@ -167,20 +172,30 @@ public final class FirewallStep {
 
     private static NftRuleset.Isolation isolation(NetworkMap map) {
         ClusterDescriptor cluster = map.cluster();
-        List<IpPrefix> here =
+        List<ContainerNetwork> here =
                 map.local().attachedAddresses().stream()
                         .map(cluster.network()::around)
                         .filter(network -> !network.isCommon())
                         .distinct()
                         .sorted(Comparator.comparing(ContainerNetwork::number))
-                        .flatMap(network -> network.prefixes(cluster.id()).stream())
                         .toList();
+        Stream<ContainerNetwork> internal =
+                here.stream()
+                        .filter(it -> map.local().networks().isInternal(it.prefix().address()));
         return map.local().attachedAddresses().isEmpty()
                 ? NftRuleset.Isolation.NONE
-                : new NftRuleset.Isolation(isolatedRanges(cluster), here);
+                : new NftRuleset.Isolation(
+                        isolatedRanges(cluster),
+                        prefixes(cluster, here.stream()),
+                        prefixes(cluster, internal));
     }
 
-    /// A container with an address conflict may send nothing.
+    private static List<IpPrefix> prefixes(
+            ClusterDescriptor cluster, Stream<ContainerNetwork> networks) {
+        return networks.flatMap(it -> it.prefixes(cluster.id()).stream()).toList();
+    }
+
+    /// A disconnected container may send nothing.
     private List<NftRuleset.SourceFilter> sourceFilters(NetworkMap map) {
         var next = new IdentityHashMap<Container, NftRuleset.SourceFilter>();
         List<NftRuleset.SourceFilter> all = new ArrayList<>();
@@ -193,7 +208,7 @@ public final class FirewallStep {
                                 container.hostInterface(), List.of(container.address(), ipv6));
             }
             next.put(container, own);
-            boolean conflict = map.local().addresses().hasConflict(container);
+            boolean conflict = map.local().isDisconnected(container);
             all.add(conflict ? new NftRuleset.SourceFilter(own.link(), List.of()) : own);
         }
         filters = next;

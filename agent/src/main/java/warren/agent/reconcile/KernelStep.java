@@ -130,7 +130,7 @@ public final class KernelStep {
     /// Configures the host's end of one new container, and reads nothing else.
     void add(NetworkMap map, Container container) throws IOException {
         Link link = kernel.link(container.hostInterface());
-        if (link == null || network == null || map.local().addresses().hasConflict(container)) {
+        if (link == null || network == null || map.local().isDisconnected(container)) {
             throw new IOException("container " + container.title() + " needs a full pass");
         }
         Snapshot bare = new Snapshot(List.of(link), List.of(), List.of(), List.of(), List.of());
@@ -174,7 +174,7 @@ public final class KernelStep {
         List<NodeNetwork.Port> ports = new ArrayList<>();
         for (Container container : map.local().containers()) {
             Link link = links.remove(container.hostInterface());
-            if (link != null && !map.local().addresses().hasConflict(container)) {
+            if (link != null && !map.local().isDisconnected(container)) {
                 ports.add(port(map, container, link));
             }
         }

@@ -54,6 +54,7 @@ public final class Pass {
     private final LiveMap map;
     private final RecordPublisher publisher;
     private final ContainerStep containers;
+    private final NetworkStep networks;
     private final AccessControl access;
     private final FirewallStep firewall;
     private final VxlanStep vxlan;
@@ -69,6 +70,7 @@ public final class Pass {
             NodeCore core,
             RecordPublisher publisher,
             ContainerStep containers,
+            NetworkStep networks,
             AccessControl access,
             FirewallStep firewall,
             PeerStep peers,
@@ -80,6 +82,7 @@ public final class Pass {
         this.map = core.map();
         this.publisher = publisher;
         this.containers = containers;
+        this.networks = networks;
         this.access = access;
         this.firewall = firewall;
         this.vxlan = new VxlanStep(kernel, filter, map);
@@ -102,6 +105,7 @@ public final class Pass {
         // Only the scopes that read the kernel have a snapshot, and run the steps that need it.
         Snapshot before = scope == Scope.FULL || scope == Scope.TRUST ? readHost() : null;
         containers.publish();
+        networks.publish();
 
         // 1. Plan. All phases use the members of this map, even if gossip changes them meanwhile.
         NetworkMap planned = map.get();

@@ -57,6 +57,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `descriptions/`   | a cache of the served containers' labels    | discovery loop          |
 /// | `names`           | a cache of all nodes' container names       | gossip loop             |
 /// | `networks`        | the named networks                          | gossip loop             |
+/// | `used-networks`   | the network that each local subnet is for   | reconcile loop          |
 /// | `addresses`       | claims and allocations                      | reconcile loop          |
 /// | `key-owners`      | which node proved to hold a disputed key    | reconcile loop          |
 /// | `containers.json` | the attached containers                     | reconcile loop          |
@@ -106,6 +107,7 @@ public final class NodeFiles {
     public static final String ABSENCES = "absences";
     private static final String NAMES = "names";
     private static final String NETWORKS = "networks";
+    private static final String USED_NETWORKS = "used-networks";
     public static final String ADDRESSES = "addresses";
     private static final String KEY_OWNERS = "key-owners";
     public static final String CONTAINERS = "containers.json";
@@ -330,7 +332,20 @@ public final class NodeFiles {
 
     /// @throws IllegalArgumentException if the file is damaged
     public List<NetworkEntry> networks() throws IOException {
-        byte[] file = directory.read(NETWORKS);
+        return readNetworks(NETWORKS);
+    }
+
+    /// @throws IllegalArgumentException if the file is damaged
+    public List<NetworkEntry> usedNetworks() throws IOException {
+        return readNetworks(USED_NETWORKS);
+    }
+
+    public void saveUsedNetworks(List<NetworkEntry.Definition> networks) throws IOException {
+        directory.write(USED_NETWORKS, NetworkCodec.toFile(networks));
+    }
+
+    private List<NetworkEntry> readNetworks(String name) throws IOException {
+        byte[] file = directory.read(name);
         return file == null ? List.of() : NetworkCodec.parseFile(file);
     }
 
@@ -384,6 +399,7 @@ public final class NodeFiles {
                         ABSENCES,
                         NAMES,
                         NETWORKS,
+                        USED_NETWORKS,
                         KEY_OWNERS,
                         CONTAINERS,
                         LEASES,

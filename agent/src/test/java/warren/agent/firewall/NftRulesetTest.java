@@ -131,6 +131,10 @@ class NftRulesetTest {
                 iifname @wr_inside oifname "docker_gwbridge" ct direction original ct status & dnat != dnat REFUSE
                 ip saddr 10.100.200.0/24 ip daddr 10.100.200.0/24 return
                 ip6 saddr fd22::a64:c800/120 ip6 daddr fd22::a64:c800/120 return
+                ip saddr 10.100.200.0/24 REFUSE
+                ip daddr 10.100.200.0/24 REFUSE
+                ip6 saddr fd22::a64:c800/120 REFUSE
+                ip6 daddr fd22::a64:c800/120 REFUSE
                 ip saddr 10.100.192.0/18 ip daddr 10.100.0.0/16 REFUSE
                 ip saddr 10.100.0.0/16 ip daddr 10.100.192.0/18 REFUSE
                 ip6 saddr fd22::a64:c000/114 ip6 daddr fd22::/48 REFUSE

@@ -55,6 +55,7 @@ final class Rulesets {
         var isolation =
                 new NftRuleset.Isolation(
                         prefixes("10.100.192.0/18", "fd22::a64:c000/114"),
+                        prefixes("10.100.200.0/24", "fd22::a64:c800/120"),
                         prefixes("10.100.200.0/24", "fd22::a64:c800/120"));
         return new NftRuleset(
                 "tunnel", // a keyword of nft

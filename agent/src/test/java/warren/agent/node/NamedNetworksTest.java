@@ -2,6 +2,9 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -112,6 +115,38 @@ final class NamedNetworksTest {
         on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("newer"));
         agents.pass(Duration.ofSeconds(1));
         assertEquals(List.of(), b.status().problems());
+    }
+
+    @Test
+    void containersOfTwoNetworksWithOneSubnetNeverMeet() throws IOException {
+        agents.divide();
+        on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("older", SUBNET, false));
+        a.attach("10.100.200.2");
+        on(b).call(Routes.CREATE_NETWORK, new NetworkRequest("newer", SUBNET, false));
+        b.attach("10.100.200.3");
+        agents.unite();
+        agents.pass(Duration.ofSeconds(20));
+        assertDisconnected();
+
+        b.restart();
+        assertDisconnected();
+
+        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("newer"));
+        assertDisconnected();
+
+        on(b).call(Routes.DETACH, new DetachRequest("b"));
+        b.attach("10.100.200.3");
+        agents.settle();
+        assertEquals(List.of(), b.status().problems());
+    }
+
+    private void assertDisconnected() throws IOException {
+        agents.pass(Duration.ofSeconds(5));
+        assertNull(b.host().kernel().route(b.container()));
+        assertEquals(List.of(), b.host().filter().rules().containers().getFirst().addresses());
+        assertNotNull(a.host().kernel().route(a.container()));
+        assertFalse(a.resolve(a.container(), "b").contains("10.100.200.3"));
+        assertTrue(b.status().problems().toString().contains("in " + SUBNET + " are disconnected"));
     }
 
     @Test

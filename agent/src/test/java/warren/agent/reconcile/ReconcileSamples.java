@@ -4,8 +4,10 @@ package warren.agent.reconcile;
 import java.io.IOException;
 import java.util.List;
 import warren.agent.firewall.NftFeature;
+import warren.agent.map.LocalNetworks;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// Problems of a reconcile pass, for `ProblemTextTest`.
 public final class ReconcileSamples {
@@ -16,6 +18,8 @@ public final class ReconcileSamples {
                 ReconcileStatus.failure(
                         new IOException("add route 10.100.0.64/26: Network is down")),
                 ReconcileStatus.bug(new IllegalStateException("no link")),
+                new LocalNetworks.Displaced("newer", "older", IpPrefix.parse("10.100.200.0/24"))
+                        .describe(),
                 ReconcileStatus.starting(),
                 ContainerStep.unpublished(IpAddress.parse("10.100.7.9")),
                 RecordPublisher.noEndpoint(),

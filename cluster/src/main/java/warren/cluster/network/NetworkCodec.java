@@ -86,8 +86,12 @@ public final class NetworkCodec {
     }
 
     public static byte[] toFile(NetworkTable table) {
+        return toFile(table.entries());
+    }
+
+    public static byte[] toFile(List<? extends NetworkEntry> entries) {
         WireWriter body = new WireWriter();
-        table.entries().forEach(entry -> body.put(encode(entry)));
+        entries.forEach(entry -> body.put(encode(entry)));
         return StateFiles.seal(FILE_KIND, body);
     }
 

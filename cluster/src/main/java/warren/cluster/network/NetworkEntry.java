@@ -23,7 +23,7 @@ public sealed interface NetworkEntry {
     /// A named network.
     ///
     /// @param subnet the number of its isolated subnet
-    /// @param internal whether Docker gives its containers no external access
+    /// @param internal whether its containers have no external access
     record Definition(String name, long version, int subnet, boolean internal)
             implements NetworkEntry {
         public Definition {

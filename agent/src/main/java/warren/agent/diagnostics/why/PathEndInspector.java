@@ -22,6 +22,7 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.LiveMap;
+import warren.agent.map.LocalNetworks;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.PathLoop;
 import warren.agent.problem.CheckResult;
@@ -148,6 +149,10 @@ public record PathEndInspector(
 
     private @Nullable Diagnosis conflict(Container container) {
         NetworkMap now = map.get();
+        LocalNetworks.Displaced displaced = now.local().networks().displacedAt(container.address());
+        if (displaced != null) {
+            return displaced.describe();
+        }
         return now.local().addresses().conflicts().stream()
                 .filter(it -> it.container().equals(container.name()))
                 .map(it -> AddressUse.describe(it, now.view().members(), _ -> container.title()))

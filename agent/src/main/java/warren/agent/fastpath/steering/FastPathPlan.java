@@ -60,7 +60,7 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination
             all.put(IpPrefix.of(host), new Destination.Normal());
         }
         for (Container container : map.local().containers()) {
-            if (!map.local().addresses().hasConflict(container)) {
+            if (!map.local().isDisconnected(container)) {
                 all.put(IpPrefix.of(container.address()), local(map, container));
             }
         }

@@ -127,7 +127,7 @@ final class FastPathSurvey {
             }
             long seenNanos = waiting.getOrDefault(link.index(), nowNanos);
             String limit = limits.apply(container);
-            if (map.local().addresses().hasConflict(container)) {
+            if (map.local().isDisconnected(container)) {
                 exclude(container.title(), "address conflict");
             } else if (limit != null) {
                 exclude(container.title(), limit);

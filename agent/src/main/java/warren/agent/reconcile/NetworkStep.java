@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import warren.agent.feature.Check;
+import warren.agent.feature.Feature;
+import warren.agent.feature.NodeCore;
+import warren.agent.feature.Registry;
+import warren.agent.map.LocalNetworks;
+import warren.agent.map.LocalState;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkEntry.Definition;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.api.Diagnosis;
+import warren.net.IpPrefix;
+
+/// Remembers for which named network this node uses each isolated subnet, and puts the consequences
+/// into the map. During a partition, two networks can get one subnet. An address does not say which
+/// of them its container is on, so each node disconnects the subnet if its own network has lost.
+/// Confined to the reconcile loop, except for the findings.
+public final class NetworkStep implements Feature {
+    private static final Logger LOG = System.getLogger(NetworkStep.class.getName());
+
+    private final NodeCore core;
+    private final OverlayNetwork overlay;
+
+    /// By the number of the subnet.
+    private final Map<Integer, Definition> used = new TreeMap<>();
+
+    private List<Definition> saved;
+
+    public NetworkStep(NodeCore core) {
+        this.core = core;
+        this.overlay = core.cluster().network();
+        try {
+            for (NetworkEntry entry : core.files().usedNetworks()) {
+                if (entry instanceof Definition network) {
+                    used.put(network.subnet(), network);
+                }
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.log(Level.WARNING, "saved use of subnets ignored reason={0}", e.getMessage());
+        }
+        saved = List.copyOf(used.values());
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addFindings(Check.CONTAINERS, this::problems);
+    }
+
+    private List<Diagnosis> problems() {
+        LocalState local = core.map().get().local();
+        return local.networks().displaced().stream()
+                .filter(it -> local.attachedAddresses().stream().anyMatch(it.subnet()::contains))
+                .map(LocalNetworks.Displaced::describe)
+                .toList();
+    }
+
+    /// Call it after the map has the current containers and devices.
+    void publish() {
+        NetworkTable table = core.gossip().networks().table();
+        update(table);
+        save();
+        List<IpPrefix> internal = new ArrayList<>();
+        List<LocalNetworks.Displaced> displaced = new ArrayList<>();
+        for (Definition network : used.values()) {
+            Definition owner = table.owner(network.subnet());
+            if (owner != null && !owner.name().equals(network.name())) {
+                displaced.add(
+                        new LocalNetworks.Displaced(
+                                network.name(), owner.name(), network.prefix(overlay)));
+            }
+            if (network.internal()) {
+                internal.add(network.prefix(overlay));
+            }
+        }
+        var next = new LocalNetworks(internal, displaced);
+        if (!next.equals(core.map().get().local().networks())) {
+            core.map().update(local -> local.withNetworks(next));
+        }
+    }
+
+    /// A network is remembered while it has containers here, and also while it exists, because its
+    /// stopped containers can start again.
+    private void update(NetworkTable table) {
+        Set<Integer> occupied =
+                core.map().get().local().attachedAddresses().stream()
+                        .map(it -> overlay.around(it).number())
+                        .collect(Collectors.toSet());
+        used.values()
+                .removeIf(
+                        it ->
+                                !occupied.contains(it.subnet())
+                                        && !(table.get(it.name()) instanceof Definition now
+                                                && now.subnet() == it.subnet()));
+        for (int subnet : occupied) {
+            Definition owner = table.owner(subnet);
+            if (owner != null) {
+                used.merge(
+                        subnet, owner, (old, next) -> old.name().equals(next.name()) ? next : old);
+            }
+        }
+    }
+
+    /// After a failure, `status` reports the state directory and the next pass tries again.
+    private void save() {
+        List<Definition> now = List.copyOf(used.values());
+        try {
+            if (!now.equals(saved)) {
+                core.files().saveUsedNetworks(now);
+                saved = now;
+            }
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "use of subnets not saved reason={0}", e.getMessage());
+        }
+    }
+}
