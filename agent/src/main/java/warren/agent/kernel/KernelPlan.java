@@ -65,7 +65,7 @@ public final class KernelPlan {
         }
     }
 
-    /// A loose reverse path filter (2) may replace a strict one (1), so that Warren does not
+    /// A higher mode of the reverse path filter may replace the wanted one, so that Warren does not
     /// compete
     /// with the host's defaults for new links. Any value but 0 enables forwarding.
     private static boolean satisfies(int value, DesiredState.Setting wanted) {

@@ -109,6 +109,7 @@ public record NodeNetwork(
     private static final int LAST_METRIC = 1_000_000;
 
     // The modes of the reverse path filter.
+    private static final int UNFILTERED = 0;
     private static final int STRICT = 1;
     private static final int LOOSE = 2;
 
@@ -174,9 +175,7 @@ public record NodeNetwork(
 
     private void tunnelLink(DesiredState.Builder desired) {
         desired.link(tunnel, mtu);
-        // Each direction selects VXLAN or the tunnel separately, so a strict filter would drop
-        // replies.
-        filterSources(desired, tunnel, LOOSE);
+        filterSources(desired, tunnel, peerFilter());
         desired.set(LinkSetting.IPV6_DISABLE, tunnel, 0);
         desired.addresses.add(address(tunnel, nodeAddress));
         hostAddresses.forEach(host -> desired.addresses.add(address(tunnel, host)));
@@ -185,10 +184,10 @@ public record NodeNetwork(
 
     private void vxlanLink(DesiredState.Builder desired, Link link) {
         desired.link(link, mtu);
-        filterSources(desired, link, LOOSE);
+        filterSources(desired, link, peerFilter());
         desired.set(LinkSetting.IPV6_DISABLE, link, 0);
         desired.set(LinkSetting.IPV6_ACCEPT_RA, link, 0);
-        // The loose reverse path filter is strict on a link without an IPv4 address.
+        // For the reverse path filter: see peerFilter.
         hostAddresses.stream()
                 .filter(IpAddress::isV4)
                 .forEach(host -> desired.addresses.add(address(link, host)));
@@ -200,6 +199,13 @@ public record NodeNetwork(
     private static void filterSources(DesiredState.Builder desired, Link link, int mode) {
         desired.set(LinkSetting.IPV4_SRC_VALID_MARK, link, 1);
         desired.set(LinkSetting.IPV4_RP_FILTER, link, mode);
+    }
+
+    /// Each direction selects VXLAN or the tunnel separately, so a strict filter would drop
+    /// replies.
+    /// So would the loose filter while the node has no IPv4 address on those links.
+    private int peerFilter() {
+        return hostAddresses.isEmpty() ? UNFILTERED : LOOSE;
     }
 
     /// IPv4 forwarding depends on the ingress link's setting; IPv6 also needs that of `all`. See

@@ -102,11 +102,15 @@ class AgentsTest {
                 sysctl IPV4_FORWARDING eth0 = 1
                 sysctl IPV4_FORWARDING wg0 = 1
                 sysctl IPV4_FORWARDING wrca978112ca = 1
-                sysctl IPV4_TAG all = 22354
+                sysctl IPV4_RP_FILTER wg0 = 2
+                sysctl IPV4_RP_FILTER wrca978112ca = 1
+                sysctl IPV4_SRC_VALID_MARK wg0 = 1
+                sysctl IPV4_SRC_VALID_MARK wrca978112ca = 1
+                sysctl IPV4_TAG all = 22326
                 sysctl IPV4_TAG eth0 = 22354
                 sysctl IPV6_ACCEPT_RA eth0 = 2
                 sysctl IPV6_ACCEPT_RA wrca978112ca = 0
-                sysctl IPV6_FORWARDING all = 1
+                sysctl IPV6_FORWARDING all = 2
                 sysctl IPV6_FORWARDING wg0 = 1
                 sysctl IPV6_FORWARDING wrca978112ca = 1
                 route 192.168.0.0/16 dev eth0 proto 2 metric 0

@@ -179,6 +179,12 @@ class LostStateTest {
                             .call(
                                     Routes.CREATE_NETWORK,
                                     new NetworkRequest("backend", null, false));
+            case "used-networks" -> {
+                String subnet = "10.100.200.0/24";
+                a.daemon()
+                        .call(Routes.CREATE_NETWORK, new NetworkRequest("backend", subnet, false));
+                MemoryContainer.start(a, "db", IpAddress.parse("10.100.200.2"), null);
+            }
             case "invitations" ->
                     a.daemon().call(Routes.CREATE_INVITATION, new InviteRequest(null, null));
             case "invitation-dials" ->

@@ -214,7 +214,7 @@ class FastPathStepTest {
         node.pass();
         node.sh("nft flush table inet warren");
         node.failPass(false);
-        assertFast(false);
+        assertEquals(List.of(), outputOf(packets.fromContainer(LOCAL, REMOTE)));
 
         node.pass();
         assertFast(true);
