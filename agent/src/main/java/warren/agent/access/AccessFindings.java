@@ -97,7 +97,7 @@ final class AccessFindings {
                 .of(container + " cannot send to other nodes")
                 .because(stillGranted(grant, holder).error())
                 .fix("start or reconnect the agent on " + holder)
-                .fix("give " + container + " another address")
+                .fix("give " + container + " another address in the same subnet")
                 .fix(
                         "if " + holder + " is permanently gone, forget it on any node",
                         "warren forget " + ShellText.quote(holder));

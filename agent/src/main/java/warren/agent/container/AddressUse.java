@@ -74,11 +74,14 @@ public record AddressUse(
                         "container " + container + " has an address conflict");
         if (dead) {
             return problem.because("node " + winner + ", which is dead, owns " + conflict.address())
-                    .fix("give " + container + " another address")
+                    .fix("give " + container + " another address in the same subnet")
                     .fix("release the dead node's addresses, on any node")
                     .withCommand("warren forget " + conflict.winner());
         }
         return problem.because("node " + winner + " also uses " + conflict.address())
-                .fix("detach " + container + " and attach it again");
+                .fix(
+                        "detach "
+                                + container
+                                + ", and attach it again with the same subnet and access rule");
     }
 }

@@ -12,6 +12,10 @@ public enum LinkFault {
     NO_ADDRESS("no longer has that address on its interface"),
     NO_ROUTE("has no route to its network");
 
+    /// Without its options, a container would return to the default network, and without its rule.
+    public static final String ATTACH_AGAIN =
+            "detach the container and attach it again with the same `--ip` and `--allow`";
+
     private final String text;
 
     LinkFault(String text) {
@@ -37,6 +41,6 @@ public enum LinkFault {
                 ? problem.fix(
                         "restart the container on its node",
                         "docker restart " + ShellText.quote(container.title()))
-                : problem.fix("detach the container and attach it again");
+                : problem.fix(ATTACH_AGAIN);
     }
 }

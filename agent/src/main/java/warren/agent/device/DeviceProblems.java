@@ -38,7 +38,10 @@ public final class DeviceProblems {
         return ProblemCode.ADDRESS_CONFLICT
                 .of("device " + device + " is disconnected")
                 .because("its address " + address + " is also used elsewhere")
-                .fix("remove " + device + ", add it again and import the new file");
+                .fix(
+                        "remove "
+                                + device
+                                + ", add it again with the same `--network`, and import the new file");
     }
 
     /// The commands of the cause are shown, but are not offered to programs.
