@@ -52,7 +52,7 @@ record DockerPlacements(
         DockerContainer container = running.container();
         List<String> keys = container.keysIn(warrenKeys.get());
         if (keys.isEmpty()) {
-            return running.placement();
+            return withExternalAccess(running.placement(), running.owner());
         }
         boolean hasAlias =
                 container.endpoints().stream()
@@ -65,6 +65,27 @@ record DockerPlacements(
                         Placement.State.ALIAS_MISSING,
                         container.name())
                 : null;
+    }
+
+    /// `warren why` must not advise a network with external access for a container that has none.
+    private Placement withExternalAccess(Placement placement, DockerContainer owner) {
+        if (placement.state() != Placement.State.RUNNING
+                || placement.kind() == Placement.Kind.HOST
+                || !isConnected.getAsBoolean()) {
+            return placement;
+        }
+        try {
+            return placement.withExternal(
+                    docker.list("/networks", "networks")
+                            .valueStream()
+                            .filter(
+                                    it ->
+                                            owner.networks()
+                                                    .contains(it.path("Name").stringValue("")))
+                            .anyMatch(it -> !it.path("Internal").booleanValue(false)));
+        } catch (IOException _) {
+            return placement;
+        }
     }
 
     private static Stream<String> allNames(DockerContainer container) {

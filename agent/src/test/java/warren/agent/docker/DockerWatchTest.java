@@ -265,11 +265,14 @@ class DockerWatchTest extends PluginTest {
         connect("first");
         requests.forEach(Runnable::run);
         pass(0);
-        assertEquals(new Placement(Kind.OTHER, null, State.RUNNING, "web-1"), placement("web-1"));
         assertEquals(
-                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "log-1"), placement("log-1"));
+                new Placement(Kind.OTHER, null, State.RUNNING, "web-1").withExternal(false),
+                placement("web-1"));
         assertEquals(
-                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "nested-1"),
+                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "log-1").withExternal(false),
+                placement("log-1"));
+        assertEquals(
+                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "nested-1").withExternal(false),
                 placement("nested-1"));
         assertEquals(
                 new Placement(Kind.HOST, null, State.RUNNING, "proxy-1"), placement("proxy-1"));

@@ -11,13 +11,28 @@ import warren.control.text.NameText;
 /// @param state null from an older agent, and if the node has no such container
 /// @param name the container's own name, because the request may have named an alias or a Compose
 ///     service; null from an older agent
+/// @param external whether a running container has external access through a Docker network; null
+///     if that is unknown, or does not matter in its state
 public record Placement(
-        Kind kind, @Nullable String owner, @Nullable State state, @Nullable String name)
+        Kind kind,
+        @Nullable String owner,
+        @Nullable State state,
+        @Nullable String name,
+        @Nullable Boolean external)
         implements Message {
     public static final Placement NONE = new Placement(Kind.UNKNOWN, null, null);
 
     public Placement(Kind kind, @Nullable String owner, @Nullable State state) {
         this(kind, owner, state, null);
+    }
+
+    public Placement(
+            Kind kind, @Nullable String owner, @Nullable State state, @Nullable String name) {
+        this(kind, owner, state, name, null);
+    }
+
+    public Placement withExternal(boolean hasAccess) {
+        return new Placement(kind, owner, state, name, hasAccess);
     }
 
     /// Whether the container has exited, for good or until Docker restarts it.
