@@ -178,16 +178,48 @@ final class WhyDockerTest {
                         "-c",
                         SERVER)
                 .orFail();
-        String advice = "network connect --alias mail front shop-mail-1";
-        awaitOutput(advice, "proxy", "mail:80");
-        awaitOutput(advice, "mail", "proxy:80");
+        String connect =
+                "docker network connect --alias mail --driver-opt warren.allow=%s shop-mail-1";
+        awaitOutput(connect.formatted("CLIENT:80 warren"), "a", "mail:80");
+        awaitOutput("give shop-mail-1 and proxy a network of their own", "mail", "proxy:80");
 
         cluster.onB.docker("network", "connect", "front", "shop-mail-1").orFail();
         awaitOutput("shop-mail-1 runs on b, but lacks the name mail", "proxy", "mail:80");
 
         cluster.onB.docker("network", "disconnect", "front", "shop-mail-1").orFail();
-        cluster.onB.docker(advice.split(" ")).orFail();
-        awaitOutput("proxy reaches mail:80", "proxy", "mail:80");
+        String create = "warren network create --internal proxy-shop-mail-1";
+        String server = connect.formatted("proxy:80 proxy-shop-mail-1");
+        awaitOutput(create + " && " + server, "proxy", "mail:80");
+        cluster.b.warren(arguments(create)).orFail();
+        cluster.onB.docker(arguments(server)).orFail();
+
+        String client =
+                "docker network connect --driver-opt warren.allow=none proxy-shop-mail-1 proxy";
+        awaitOutput(client, "proxy", "mail:80");
+        cluster.a.warren(arguments(create)).orFail();
+        cluster.onA.docker(arguments(client)).orFail();
+        try {
+            awaitOutput("proxy reaches mail:80", "proxy", "mail:80");
+            awaitOutput("the access rule of proxy refuses", "mail", "proxy:80");
+            awaitOutput("share no network", "mail", "app:80");
+        } finally {
+            cluster.onA.docker("network", "disconnect", "proxy-shop-mail-1", "proxy").orFail();
+        }
+    }
+
+    @Test
+    void theAdviceGivesNoExternalAccessToAContainerOnAnInternalBridge() {
+        cluster.onB.docker("network", "create", "--internal", "sealed").orFail();
+        run(cluster.onB, "vault", "sealed", SERVER);
+        run(cluster.onB, "public", "warren", SERVER);
+
+        awaitOutput("warren network create --internal vault-public", "vault", "public:80");
+        awaitOutput("warren network create --internal public-vault", "public", "vault:80");
+    }
+
+    /// The words of a command after the program's name.
+    private static String[] arguments(String command) {
+        return command.substring(command.indexOf(' ') + 1).split(" ");
     }
 
     @Test

@@ -31,6 +31,7 @@ import warren.control.Step;
 import warren.control.WhyRequest;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
+import warren.control.api.Remedy;
 import warren.control.api.Routes;
 import warren.control.api.WhyDetail;
 import warren.net.IpAddress;
@@ -203,6 +204,49 @@ class WhyAgentsTest {
         server(b, "vault", "web");
         pass(5);
         assertSays("vault also has an access rule", assertRows("proxy", "vault:80", "b ISOLATED"));
+    }
+
+    @Test
+    void theAdviceKeepsProtectedContainersClosed() throws IOException {
+        String back = subnet("back");
+        var created =
+                a.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("sealed", null, true));
+        String sealed = created.get().networks().getFirst().subnet().replaceFirst("0/.*", "");
+        attach(b, "store", back + 40);
+        attach(c, "vault", sealed + 40);
+        MemoryContainer.start(a, "admin", null, "none");
+        pass(10);
+
+        assertAdvises(
+                "store",
+                "db:80",
+                "docker network connect --driver-opt warren.allow=none warren store");
+        assertAdvises(
+                "admin",
+                "store:80",
+                "docker network connect --driver-opt warren.allow=none back admin");
+        assertAdvises("web", "store:80", "docker network connect back web");
+        assertAdvises(
+                "vault",
+                "db:80",
+                "warren network create --internal vault-db && docker network connect --driver-opt warren.allow=vault:80 vault-db db");
+
+        attach(c, "cache", back + 70);
+        pass(10);
+        assertAdvises(
+                "web",
+                "store:80",
+                "warren network create --internal web-store && docker network connect --driver-opt warren.allow=web:80 web-store store");
+    }
+
+    private void assertAdvises(String from, String to, String command) throws IOException {
+        for (Agents.Agent on : agents.all()) {
+            assertEquals(
+                    List.of(command),
+                    why(on, from, to).causeList().getFirst().remedies().stream()
+                            .map(Remedy::command)
+                            .toList());
+        }
     }
 
     /// Creates a network, and returns its addresses without their last number.

@@ -24,7 +24,9 @@ record ConnectionPlanner(
         LiveMap map, Names names, TargetResolver targets, DiagnosticClient client) {
     List<Connection> connections(Target source, List<Target> found, Service service) {
         List<IpAddress> own = targets.addressesOf(source);
-        return found.stream().map(it -> connection(source, own, it, service.ports())).toList();
+        return found.stream()
+                .map(it -> connection(source, own, it, found, service.ports()))
+                .toList();
     }
 
     /// The connections that the source cannot make, because it shares no network with the target.
@@ -35,7 +37,9 @@ record ConnectionPlanner(
     }
 
     /// @param own all addresses of the source
-    private Connection connection(Target from, List<IpAddress> own, Target target, Ports ports) {
+    /// @param replicas all destinations, including `target`
+    private Connection connection(
+            Target from, List<IpAddress> own, Target target, List<Target> replicas, Ports ports) {
         NetworkMap now = map.get();
         boolean toAgent = from.isNode() && target.isNode() && ports.first() == 0;
         Target to = toAgent ? targets.node(target.node()) : withOverlayAddress(target);
@@ -57,10 +61,11 @@ record ConnectionPlanner(
                 address.isV4() ? NodeAddress.container(now.cluster().id(), address) : null,
                 ports,
                 names.title(network),
-                connected ? null : isolation(from, own, to, address));
+                connected ? null : isolation(from, to, address, replicas, ports));
     }
 
-    private Diagnosis isolation(Target from, List<IpAddress> own, Target to, IpAddress address) {
+    private Diagnosis isolation(
+            Target from, Target to, IpAddress address, List<Target> replicas, Ports ports) {
         NetworkMap now = map.get();
         Diagnosis isolated =
                 PathProblems.isolated(
@@ -69,7 +74,7 @@ record ConnectionPlanner(
                         to,
                         names.title(targets.network(address)),
                         targets.networksOf(to),
-                        own.stream().anyMatch(it -> now.device(it) != null));
+                        new NetworkSurvey(targets).advise(from, to, replicas, ports));
         return names.withRules().contains(now.ipv4(address))
                 ? isolated.because(
                         to.name() + " also has an access rule, which must admit the client too")

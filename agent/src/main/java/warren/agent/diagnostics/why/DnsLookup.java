@@ -32,7 +32,7 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
                                 "%s can reach only its own Compose project's service %s, which is not running"
                                         .formatted(source.name(), service.baseName()))
                         .because("another project's service has the same name")
-                        .fix("start the service on a Warren network of " + source.name())
+                        .fix("start the service in the project of " + source.name())
                         .fix(
                                 "if both are replicas of one service that stores no data, give the projects the same name")
                         .exception();
@@ -92,7 +92,9 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
             throw Refusal.of(
                     "%s shares only an ordinary Docker network with %s, so %s does not lead to it"
                             .formatted(name, source.name(), service.name()),
-                    "use the name " + name + ", or connect both to the same Warren network");
+                    "use the name "
+                            + name
+                            + ", or connect both to a new network from `warren network create --internal`");
         }
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.container.LinkFault;
 import warren.agent.container.Readiness;
 import warren.agent.device.gateway.DeviceChecks;
 import warren.agent.diagnostics.remote.Steps;
@@ -69,7 +70,7 @@ record PathEndFacts(
             if (!up) {
                 return ProblemCode.CONTAINER_DOWN
                         .of(title() + " has no working interface")
-                        .fix("restart the container, or detach it and attach it again");
+                        .fix("restart the container, or " + LinkFault.ATTACH_AGAIN);
             }
             return answers
                     ? null
@@ -82,7 +83,8 @@ record PathEndFacts(
                             .fix(
                                     "if the container only ignores pings, give `warren why` a TCP port")
                             .fix(
-                                    "restart the container or attach it again, which restores its routes");
+                                    "restart the container to restore its routes, or "
+                                            + LinkFault.ATTACH_AGAIN);
         }
     }
 

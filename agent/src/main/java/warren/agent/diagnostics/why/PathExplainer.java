@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.names.Names;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.secret.Eviction;
@@ -65,7 +64,9 @@ public final class PathExplainer {
             placed =
                     placements.find(
                             Objects.requireNonNullElse(stable, name),
-                            targets.networksOf(first).getFirst());
+                            it ->
+                                    new NetworkSurvey(targets)
+                                            .adviseServer(first, it, service.ports()));
         }
         // A stable name never leads to a sidecar's owner.
         List<Target> owners = stable == null ? owners(name, placed, parts) : List.of();
@@ -160,12 +161,11 @@ public final class PathExplainer {
                     "the source " + name + " cannot have a port",
                     "name the client first, as in `warren why CLIENT SERVER:PORT`");
         }
-        String network =
-                targets.find(Service.parse(to, targets).name()).stream()
-                        .map(it -> targets.networksOf(it).getFirst())
-                        .findFirst()
-                        .orElse(Names.COMMON_NETWORK);
-        Placements.Found placed = placements.find(name, network);
+        Service service = Service.parse(to, targets);
+        List<Target> servers = targets.find(service.name());
+        Placements.Found placed =
+                placements.find(
+                        name, it -> new NetworkSurvey(targets).adviseClient(it, servers, service));
         if (placed.owners().isEmpty()) {
             throw placed.explain(targets.notFound(name));
         }

@@ -24,13 +24,14 @@ public final class PathProblems {
     private PathProblems() {}
 
     /// @param network the network of the address that was tried
+    /// @param share how the two ends can come to share a network, see [NetworkAdvice]
     static Diagnosis isolated(
             Target from,
             List<String> fromNetworks,
             Target to,
             String network,
             List<String> toNetworks,
-            boolean fromDevice) {
+            Remedy share) {
         ProblemCode code = ProblemCode.NETWORKS_ISOLATED;
         String own =
                 from.isNode()
@@ -51,40 +52,10 @@ public final class PathProblems {
                                     : "connect to the name %s, which leads to the network that both share"
                                             .formatted(to.name()));
         }
-        Diagnosis apart =
-                code.of(from.name() + " and " + to.name() + " share no network")
-                        .because(own)
-                        .because(to.name() + " is on " + networks(toNetworks));
-        if (from.isNode()) {
-            return apart.fix(
-                    "test from a container that shares a network with " + to.name(),
-                    "warren why CONTAINER " + ShellText.quote(to.name()));
-        }
-        return fromDevice
-                ? apart.fix(
-                        "remove the device on "
-                                + from.nodeName()
-                                + ", and add it again with `--network "
-                                + network
-                                + "`")
-                : apart.fix(
-                        connect(
-                                "add %s to the network %s, for example in Docker"
-                                        .formatted(from.title(), network),
-                                network,
-                                from.name(),
-                                null));
-    }
-
-    /// @param network a name, or the subnet of a network whose name only Docker knows
-    static Remedy connect(String advice, String network, String container, @Nullable String alias) {
-        return Remedy.of(
-                advice,
-                "docker network connect %s%s %s"
-                        .formatted(
-                                alias == null ? "" : "--alias " + ShellText.quote(alias) + " ",
-                                network.contains("/") ? "NETWORK" : ShellText.quote(network),
-                                ShellText.quote(container)));
+        return code.of(from.name() + " and " + to.name() + " share no network")
+                .because(own)
+                .because(to.name() + " is on " + networks(toNetworks))
+                .fix(share);
     }
 
     private static String networks(List<String> names) {

@@ -66,8 +66,8 @@ public record Placements(
         }
     }
 
-    /// @param network the network to which a container should be connected if it has none
-    Found find(String name, String network) throws RefusedException {
+    /// @param connect advises how to connect a container that is on no Warren network
+    Found find(String name, Function<NetworkAdvice.End, Remedy> connect) throws RefusedException {
         List<Target> owners = new ArrayList<>();
         List<RefusalDetail> unusable = new ArrayList<>();
         for (Map.Entry<Target, Placement> each : ranked(askAll(name), name)) {
@@ -76,7 +76,13 @@ public record Placements(
                 List<Target> found = owners(placement, each.getKey());
                 owners.addAll(found);
                 if (found.isEmpty()) {
-                    unusable.add(unusable(name, placement, each.getKey().name(), network));
+                    unusable.add(
+                            unusable(
+                                    name,
+                                    placement,
+                                    each.getKey().name(),
+                                    hasRule(placement),
+                                    connect));
                 }
             }
         }
@@ -111,6 +117,12 @@ public record Placements(
                         .toList();
     }
 
+    private boolean hasRule(Placement placement) throws RefusedException {
+        String name = placement.name();
+        return name != null
+                && targets.find(name).stream().anyMatch(new NetworkSurvey(targets)::hasRule);
+    }
+
     private static Placement.State state(Placement placement) {
         return Objects.requireNonNullElse(placement.state(), Placement.State.UNKNOWN);
     }
@@ -136,7 +148,13 @@ public record Placements(
         return found;
     }
 
-    static RefusalDetail unusable(String wanted, Placement placement, String node, String network) {
+    /// @param hasRule whether the container is attached, and has an access rule
+    static RefusalDetail unusable(
+            String wanted,
+            Placement placement,
+            String node,
+            boolean hasRule,
+            Function<NetworkAdvice.End, Remedy> connect) {
         String name = Objects.requireNonNullElse(placement.name(), wanted);
         String service = NameText.plain(wanted);
         String quoted = ShellText.quote(name);
@@ -180,18 +198,15 @@ public record Placements(
                                             owner,
                                             placement.mayBeUnrelated(wanted) ? service : null,
                                             node,
-                                            network))
+                                            placement,
+                                            connect))
                             .fix(
-                                    "in Compose, add the network to the service's `networks`, and recreate the service");
+                                    "in Compose, add that network to the service's `networks`, with that rule in its `driver_opts`, and recreate the service");
             case ALIAS_MISSING ->
                     RefusalDetail.of(name + " runs on " + node + ", but lacks the name " + service)
                             .because(
                                     "`docker network connect` gives a container the name of its service only with `--alias`")
-                            .fix(
-                                    "add the network to the service's `networks`, and run this in the project's directory on "
-                                            + node,
-                                    "docker compose up --detach --no-deps --force-recreate "
-                                            + ShellText.quote(service));
+                            .fix(recreate(service, node, hasRule));
             case UNKNOWN ->
                     unattached.fix(
                             "check the state and the networks of " + owner + " on " + node,
@@ -199,14 +214,46 @@ public record Placements(
         };
     }
 
+    /// The container counts as protected, because it may have been disconnected from a network on
+    /// which it had a rule.
+    ///
     /// @param alias the name that the container must get; null if it has that name already
     private static Remedy connect(
-            String container, @Nullable String alias, String node, String network) {
-        String advice =
-                alias == null
-                        ? "connect " + container + " on " + node
-                        : "if you mean this container by " + alias + ", connect it on " + node;
-        return PathProblems.connect(advice, network, container, alias);
+            String container,
+            @Nullable String alias,
+            String node,
+            Placement placement,
+            Function<NetworkAdvice.End, Remedy> connect) {
+        boolean isConfined = !Boolean.TRUE.equals(placement.external());
+        Remedy remedy =
+                connect.apply(
+                        new NetworkAdvice.End(
+                                NetworkAdvice.Kind.CONTAINER,
+                                container,
+                                node,
+                                alias,
+                                List.of(),
+                                /* isProtected= */ true,
+                                isConfined));
+        return alias == null
+                ? remedy
+                : new Remedy(
+                        "if you mean this container by " + alias + ", " + remedy.text(),
+                        remedy.command(),
+                        false);
+    }
+
+    /// A new container lacks the rule that `docker network connect` gave to its predecessor.
+    private static Remedy recreate(String service, String node, boolean hasRule) {
+        return hasRule
+                ? Remedy.of(
+                        "add the network to the service's `networks`, copy the container's access rule into its `driver_opts`, and only then recreate the service. This command shows the rule",
+                        "warren containers")
+                : Remedy.of(
+                        "add the network to the service's `networks`, and run this in the project's directory on "
+                                + node,
+                        "docker compose up --detach --no-deps --force-recreate "
+                                + ShellText.quote(service));
     }
 
     /// Tells the user why the report is about `owner`.

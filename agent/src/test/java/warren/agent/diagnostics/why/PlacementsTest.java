@@ -7,11 +7,18 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.container.Ports;
+import warren.agent.diagnostics.why.NetworkAdvice.End;
+import warren.agent.diagnostics.why.NetworkAdvice.Kind;
 import warren.agent.problem.Refusal;
 import warren.control.Message;
 import warren.control.api.Placement;
@@ -21,6 +28,48 @@ import warren.control.api.Remedy;
 public class PlacementsTest {
     /// The reply as agents without `state` know it.
     public record Older(Placement.Kind kind, @Nullable String owner) implements Message {}
+
+    /// The refusal for a container on b, whose client `web` is alone on a network.
+    private static RefusalDetail unusable(String wanted, Placement placement, String network) {
+        return Placements.unusable(
+                wanted, placement.withExternal(true), "b", false, forClientOn(network));
+    }
+
+    private static Function<End, Remedy> forClientOn(String network) {
+        var web = new End(Kind.CONTAINER, "web", "a", null, List.of(network), false, false);
+        return server ->
+                new NetworkAdvice(web, server, Ports.parse(":80/tcp"), Set.of(), Set.of(), Set.of())
+                        .remedy();
+    }
+
+    /// An older agent does not say whether the container has external access.
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(booleans = false)
+    void aContainerWithoutExternalAccessGetsAnInternalNetwork(Boolean external) {
+        var placement =
+                new Placement(Placement.Kind.OTHER, null, Placement.State.RUNNING, "db", external);
+
+        assertEquals(
+                "warren network create --internal web-db && docker network connect --driver-opt warren.allow=web:80 web-db db",
+                Placements.unusable("db", placement, "b", false, forClientOn("warren"))
+                        .remedies()
+                        .getFirst()
+                        .command());
+    }
+
+    @Test
+    void offersNoCommandThatRecreatesAContainerWithoutItsRule() {
+        var placement = new Placement(Placement.Kind.UNKNOWN, null, Placement.State.ALIAS_MISSING);
+
+        assertEquals(
+                List.of("warren containers"),
+                Placements.unusable("db", placement, "b", true, forClientOn("warren"))
+                        .remedies()
+                        .stream()
+                        .map(Remedy::command)
+                        .toList());
+    }
 
     @Test
     void olderAndNewerAgentsReadEachOthersReplies() throws IOException {
@@ -40,14 +89,12 @@ public class PlacementsTest {
         "PAUSED, docker unpause db",
         "ORPHANED, docker restart db",
         "NETWORKING_OFF, ''",
-        "RUNNING, docker network connect front db",
+        "RUNNING, docker network connect --driver-opt warren.allow=web:80 warren db",
         "ALIAS_MISSING, docker compose up --detach --no-deps --force-recreate db",
         ", docker inspect db"
     })
     void offersOnlyTheCommandsThatFitTheState(Placement.State state, String commands) {
-        var refusal =
-                Placements.unusable(
-                        "db", new Placement(Placement.Kind.OTHER, null, state), "b", "front");
+        var refusal = unusable("db", new Placement(Placement.Kind.OTHER, null, state), "warren");
 
         assertEquals(
                 commands,
@@ -61,7 +108,7 @@ public class PlacementsTest {
     void namesTheContainerThatAnAliasHasFound() {
         var stopped =
                 new Placement(Placement.Kind.UNKNOWN, null, Placement.State.STOPPED, "shop-db-1");
-        var refusal = Placements.unusable("db", stopped, "b", "front");
+        var refusal = unusable("db", stopped, "front");
 
         assertEquals("shop-db-1 is stopped on b", refusal.summary());
         assertEquals("docker start shop-db-1", refusal.remedies().getFirst().command());
@@ -72,17 +119,11 @@ public class PlacementsTest {
         var found = new Placement(Placement.Kind.OTHER, null, Placement.State.RUNNING, "shop-db-1");
 
         assertEquals(
-                "docker network connect --alias db back shop-db-1",
-                Placements.unusable("db.warren.internal", found, "b", "back")
-                        .remedies()
-                        .getFirst()
-                        .command());
+                "docker network connect --alias db --driver-opt warren.allow=web:80 warren shop-db-1",
+                unusable("db.warren.internal", found, "warren").remedies().getFirst().command());
         assertEquals(
-                "docker network connect NETWORK shop-db-1",
-                Placements.unusable("shop-db-1", found, "b", "10.100.200.0/24")
-                        .remedies()
-                        .getFirst()
-                        .command());
+                "warren network create --internal web-shop-db-1 && docker network connect --driver-opt warren.allow=web:80 web-shop-db-1 shop-db-1",
+                unusable("shop-db-1", found, "10.100.200.0/24").remedies().getFirst().command());
     }
 
     @ParameterizedTest

@@ -3,9 +3,12 @@ package warren.agent.diagnostics.why;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Ports;
 import warren.agent.container.Readiness;
+import warren.agent.diagnostics.why.NetworkAdvice.End;
+import warren.agent.diagnostics.why.NetworkAdvice.Kind;
 import warren.agent.host.PingBurst;
 import warren.agent.kernel.SocketTable;
 import warren.control.api.Diagnosis;
@@ -14,6 +17,35 @@ import warren.net.IpAddress;
 /// The problems that only `warren why` reports.
 public final class WhySamples {
     private WhySamples() {}
+
+    /// @param occupied the networks that have further containers
+    private static Diagnosis isolated(
+            Target from, String own, Target to, List<String> networks, Set<String> occupied) {
+        Kind kind = from.isNode() ? Kind.NODE : Kind.CONTAINER;
+        var advice =
+                new NetworkAdvice(
+                        new End(
+                                kind,
+                                from.name(),
+                                from.nodeName(),
+                                null,
+                                List.of(own),
+                                true,
+                                false),
+                        new End(
+                                Kind.CONTAINER,
+                                to.name(),
+                                to.nodeName(),
+                                null,
+                                networks,
+                                true,
+                                false),
+                        Ports.parse(":5432/tcp"),
+                        occupied,
+                        Set.of(),
+                        Set.of("front", "back"));
+        return PathProblems.isolated(from, List.of(own), to, "back", networks, advice.remedy());
+    }
 
     public static List<Diagnosis> all() {
         IpAddress address = IpAddress.parse("10.100.0.3");
@@ -26,10 +58,10 @@ public final class WhySamples {
                 new PathEndFacts.ContainerState(
                         "db", "10.100.0.3", "/run/netns/db", true, false, null, Readiness.READY);
         return List.of(
-                PathProblems.isolated(web, List.of("front"), db, "back", List.of("back"), false),
-                PathProblems.isolated(
-                        web, List.of("front"), db, "back", List.of("back", "front"), false),
-                PathProblems.isolated(node, List.of("warren"), db, "back", List.of("back"), false),
+                isolated(web, "front", db, List.of("back"), Set.of()),
+                isolated(web, "front", db, List.of("back"), Set.of("back")),
+                isolated(web, "front", db, List.of("back", "front"), Set.of()),
+                isolated(node, "warren", db, List.of("back"), Set.of()),
                 PathProblems.denied("db", AccessRule.parse("backup"), "web", port, "web"),
                 PathProblems.denied("db", AccessRule.parse("any"), "node host-a", port, null),
                 PathProblems.denied("db", AccessRule.parse("none"), "web", port, "web"),
