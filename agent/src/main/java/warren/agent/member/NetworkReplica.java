@@ -28,6 +28,11 @@ public final class NetworkReplica {
     /// Two clones of a node would otherwise correct each other without a pause.
     private static final long CORRECTION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /// How long after asking its peers a node waits for them, before it relies on its saved table.
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final Host host;
     private final Loop loop;
     private final Gossip gossip;
@@ -36,6 +41,14 @@ public final class NetworkReplica {
     private long reserved;
     private long correctedNanos;
     private volatile NetworkTable table = NetworkTable.EMPTY;
+    private volatile boolean asked;
+    private volatile long askedNanos;
+    private volatile boolean current;
+
+    /// Whether the disk holds a table, even an empty one, that was confirmed or predates this
+    /// start.
+    private volatile boolean stored;
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     NetworkReplica(Host host, Loop loop, Gossip gossip, NodeFiles files) {
@@ -48,6 +61,35 @@ public final class NetworkReplica {
 
     public NetworkTable table() {
         return table;
+    }
+
+    /// The table, for a decision that depends on the absence of a network. After a start, waits
+    /// until a peer has confirmed the table. If no peer answers, the saved table is used, as it
+    /// would be during a partition.
+    ///
+    /// @return null if this node has never learned the cluster's networks
+    public @Nullable NetworkTable awaitTable() throws IOException {
+        if (!asked) {
+            loop.run(
+                    () -> {
+                        catchUp();
+                        loop.dueBy(gossip.nextDeadline());
+                    });
+        }
+        host.await(() -> current, POLL_NANOS, askedNanos + CATCH_UP_NANOS - host.nanoTime());
+        if (Thread.currentThread().isInterrupted()) {
+            throw new IOException("the agent is stopping");
+        }
+        return current || stored ? table : null;
+    }
+
+    private void catchUp() {
+        if (!asked) {
+            askedNanos = host.nanoTime();
+            gossip.catchUpOnNetworks(askedNanos);
+            refresh();
+            asked = true;
+        }
     }
 
     /// @param changed runs on the gossip loop and must not block
@@ -108,6 +150,7 @@ public final class NetworkReplica {
         gossip.useClock(host);
         try {
             gossip.restoreNetworks(files.networks(), host.nanoTime());
+            stored = files.hasNetworks();
         } catch (IOException | IllegalArgumentException e) {
             LOG.log(Level.WARNING, "saved networks ignored reason={0}", e.getMessage());
         }
@@ -115,6 +158,9 @@ public final class NetworkReplica {
         table = saved;
         // Earlier releases saved forged reservations. If Docker is enabled, it corrects them.
         reserved = files.isDockerEnabled() ? table.reservedBy(gossip.own().id()) : 0;
+        if (files.isCniEnabled()) { // so that the table is saved before a container needs it
+            catchUp();
+        }
     }
 
     /// Publishes what gossip has learned to other threads.
@@ -123,14 +169,16 @@ public final class NetworkReplica {
             table = gossip.networks();
             listeners.forEach(Runnable::run);
         }
+        current = gossip.areNetworksCurrent();
     }
 
     /// After a failure, `status` reports the state directory and the next call tries again.
     void saveIfChanged() {
         try {
-            if (saved != table) {
+            if (saved != table || (current && !stored)) {
                 save(table);
                 saved = table;
+                stored |= current;
             }
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "networks not saved reason={0}", e.getMessage());

@@ -349,6 +349,10 @@ public final class NodeFiles {
         return file == null ? List.of() : NetworkCodec.parseFile(file);
     }
 
+    public boolean hasNetworks() throws IOException {
+        return directory.read(NETWORKS) != null;
+    }
+
     public void saveNetworks(NetworkTable table) throws IOException {
         directory.write(NETWORKS, NetworkCodec.toFile(table));
     }

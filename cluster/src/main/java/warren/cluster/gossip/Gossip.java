@@ -342,6 +342,17 @@ public final class Gossip {
         parts.networks.restore(saved, nowNanos);
     }
 
+    /// Compares [#networks] with peers until [#areNetworksCurrent]. Call it at most once.
+    public void catchUpOnNetworks(long nowNanos) {
+        timers.begin(nowNanos);
+        parts.networks.catchUp(GossipLayout.CATCH_UP_PAUSE, nowNanos);
+    }
+
+    /// Whether [#networks] has matched a peer's table since the start, or there was no peer to ask.
+    public boolean areNetworksCurrent() {
+        return parts.networks.isCurrent();
+    }
+
     /// Merges an entry into [#networks] and spreads it.
     public void publishNetwork(NetworkEntry entry, long nowNanos) {
         timers.begin(nowNanos);

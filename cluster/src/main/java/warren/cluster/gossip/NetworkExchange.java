@@ -4,6 +4,7 @@ package warren.cluster.gossip;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,8 +21,8 @@ import warren.cluster.node.WireWriter;
 import warren.net.limit.CounterCeiling;
 
 /// Replicates the [NetworkTable] among nodes with [Capability#NETWORKS]. Changes are flooded over
-/// the ring, and digests repair losses. A node with an empty table starts no exchange. Confined to
-/// the gossip loop.
+/// the ring, and digests repair losses. A node with an empty table starts no exchange, except
+/// to [#catchUp]. Confined to the gossip loop.
 ///
 /// ```
 /// A -> B  NETWORK_DIGEST   a hash for each bucket
@@ -30,7 +31,16 @@ import warren.net.limit.CounterCeiling;
 /// A -> B  NETWORK_ENTRIES  A's entries in those buckets
 /// ```
 final class NetworkExchange {
+    /// How many peers a node that catches up asks at a time. Some may be down.
+    private static final int CATCH_UP_PEERS = 3;
+
+    private static final long MAX_CATCH_UP_PAUSE = 16 * GossipLayout.CATCH_UP_PAUSE;
+
     private final GossipContext context;
+
+    /// The buckets that have matched a peer's reply since the start.
+    private final BitSet confirmed = new BitSet();
+
     private NetworkTable table = NetworkTable.EMPTY;
     private int @Nullable [] digest;
     private InstantSource clock = CounterCeiling.NO_CLOCK;
@@ -102,8 +112,37 @@ final class NetworkExchange {
         }
     }
 
+    /// Asks peers for their digests until [#isCurrent].
+    void catchUp(long pause, long nowNanos) {
+        if (context.roster().all().stream().noneMatch(it -> it.state.isListed() && isCapable(it))) {
+            confirmed.set(0, GossipLayout.NETWORK_BUCKETS);
+        }
+        if (isCurrent()) {
+            return;
+        }
+        int[] question = digest().clone();
+        question[0] ^= 1; // a peer does not answer a digest that equals its own
+        for (MemberEntry peer :
+                Roster.sample(CATCH_UP_PEERS, neighbours(), null, context.random())) {
+            sendDigest(peer, false, question, nowNanos);
+        }
+        context.timers()
+                .at(
+                        nowNanos + pause,
+                        (now, _) -> catchUp(Math.min(2 * pause, MAX_CATCH_UP_PAUSE), now));
+    }
+
+    boolean isCurrent() {
+        return confirmed.cardinality() == GossipLayout.NETWORK_BUCKETS;
+    }
+
     void onDigest(MemberEntry from, boolean reply, int[] theirs, long nowNanos) {
         int[] mine = digest();
+        for (int bucket = 0; reply && bucket < mine.length; bucket++) {
+            if (mine[bucket] == theirs[bucket]) {
+                confirmed.set(bucket);
+            }
+        }
         if (Arrays.equals(mine, theirs)) {
             return;
         }
@@ -163,7 +202,11 @@ final class NetworkExchange {
     }
 
     private void sendDigest(MemberEntry to, boolean reply, long nowNanos) {
-        WireWriter body = new WireWriter().u8(reply ? 1 : 0).put(GossipDatagram.digest(digest()));
+        sendDigest(to, reply, digest(), nowNanos);
+    }
+
+    private void sendDigest(MemberEntry to, boolean reply, int[] sums, long nowNanos) {
+        WireWriter body = new WireWriter().u8(reply ? 1 : 0).put(GossipDatagram.digest(sums));
         context.sender().sendSync(to, GossipLayout.NETWORK_DIGEST, body, nowNanos);
     }
 

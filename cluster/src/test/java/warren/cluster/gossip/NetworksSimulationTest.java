@@ -2,6 +2,7 @@
 package warren.cluster.gossip;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.cluster.gossip.MemoryCluster.SECOND;
 
@@ -92,6 +93,23 @@ final class NetworksSimulationTest {
         cluster.says((_, _) -> true);
         cluster.run(11 * SECOND);
         assertTrue(allHave(cluster.nodes(), List.of(BACK)), cluster::explain);
+    }
+
+    @Test
+    void aTableIsCurrentOnlyOnceItHasTheEntriesThatItMissed() {
+        MemoryCluster cluster = cluster(2, SEED);
+        Gossip behind = cluster.nodes().getLast().gossip();
+        cluster.says((_, payload) -> payload[1] != GossipLayout.NETWORK_ENTRIES);
+        cluster.nodes().getFirst().gossip().publishNetwork(BACK, cluster.now());
+        behind.catchUpOnNetworks(cluster.now());
+        cluster.run(20 * SECOND);
+        assertFalse(behind.areNetworksCurrent());
+
+        cluster.says((_, _) -> true);
+        assertTrue(
+                cluster.runUntilTrue(20 * SECOND, behind::areNetworksCurrent) >= 0,
+                cluster::explain);
+        assertEquals(List.of(BACK), behind.networks().entries());
     }
 
     @Test
