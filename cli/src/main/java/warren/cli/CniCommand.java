@@ -4,6 +4,7 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.control.CniSetup;
+import warren.control.api.CniDetail;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
 
@@ -25,23 +26,43 @@ final class CniCommand {
         if (enable) {
             PodmanBackend.letPodmanSelect();
         }
-        Outcome<CniSetup> outcome =
+        Outcome<CniDetail> outcome =
                 console.agent().call(enable ? Routes.ENABLE_CNI : Routes.DISABLE_CNI);
-        CniSetup setup = outcome.get();
+        CniDetail detail = outcome.get();
         if (arguments.has(Option.JSON)) {
             console.out().println(outcome.jsonText());
         } else if (enable) {
-            KeyValueTable facts = new KeyValueTable();
-            facts.add("network", setup.name());
-            facts.add("configuration", setup.file());
-            if (!setup.missing().isEmpty()) {
-                facts.add(
-                        "without",
-                        String.join(", ", setup.missing())
-                                + " (install containernetworking-plugins, then enable again)");
-            }
-            facts.print(console.out());
+            describe(detail).print(console.out());
+        } else if (Boolean.TRUE.equals(detail.edited())) {
+            console.out()
+                    .println(
+                            "kept your configuration as "
+                                    + detail.setup().file()
+                                    + "; `warren cni enable` restores it");
         }
         return Exit.DONE;
+    }
+
+    private static KeyValueTable describe(CniDetail detail) {
+        CniSetup setup = detail.setup();
+        boolean edited = Boolean.TRUE.equals(detail.edited());
+        KeyValueTable facts = new KeyValueTable();
+        facts.add("network", setup.name());
+        facts.add("configuration", setup.file() + (edited ? " (edited, so left as it is)" : ""));
+        String first = detail.defaultFile();
+        if (first != null) {
+            facts.add(
+                    "default",
+                    first.equals(setup.file())
+                            ? "containerd and CRI-O use this network"
+                            : "containerd and CRI-O use " + first);
+        }
+        if (!edited && !setup.missing().isEmpty()) {
+            facts.add(
+                    "without",
+                    String.join(", ", setup.missing())
+                            + " (install containernetworking-plugins, then enable again)");
+        }
+        return facts;
     }
 }

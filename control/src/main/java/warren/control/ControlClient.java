@@ -201,6 +201,6 @@ public final class ControlClient {
     }
 
     public CniSetup cni(boolean enabled) throws IOException {
-        return http.call(enabled ? Routes.ENABLE_CNI : Routes.DISABLE_CNI).get();
+        return http.call(enabled ? Routes.ENABLE_CNI : Routes.DISABLE_CNI).get().setup();
     }
 }

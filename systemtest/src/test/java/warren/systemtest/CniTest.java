@@ -109,7 +109,7 @@ final class CniTest {
 
     /// A plugin's part of the installed network configuration, as a runtime passes it.
     private static ObjectNode configuration(int plugin, String version) {
-        String file = a.machine().sh("cat /etc/cni/net.d/10-warren.conflist");
+        String file = a.machine().sh("cat /etc/cni/net.d/zz-warren.conflist");
         JsonNode list = JsonMapper.shared().readTree(file);
         ObjectNode one = (ObjectNode) list.path("plugins").path(plugin);
         return one.without("capabilities").put("cniVersion", version).put("name", "warren");
@@ -167,6 +167,25 @@ final class CniTest {
         a.assertReaches("guest", addresses.getLast());
         assertFalse(
                 a.reaches("guest", addresses.getFirst()) || a.reaches("web", addresses.getLast()));
+    }
+
+    @Test
+    void anEditedFileIsKeptAndARuleOutsideWarrensEntryStopsTheContainer() {
+        String file = "/etc/cni/net.d/zz-warren.conflist";
+        a.machine().sh("sed -i '1a \"warren.allow\": \"web\",' " + file);
+        try {
+            assertTrue(a.warren("cni", "enable").orFail().out().contains("edited"));
+            assertTrue(a.warren("cni", "disable").orFail().out().contains(file + ".disabled"));
+            a.warren("cni", "enable").orFail();
+            namespace("db");
+            Command.Result add = call("ADD", "db", warren("1.0.0"));
+            assertTrue(
+                    add.exit() != 0 && add.out().contains("has no effect in " + file),
+                    add::toString);
+        } finally {
+            a.machine().sh("rm -f " + file + "*");
+            a.warren("cni", "enable").orFail();
+        }
     }
 
     @Test

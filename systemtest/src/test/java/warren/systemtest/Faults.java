@@ -278,7 +278,7 @@ final class Faults {
                 fault(
                                 "cni-configuration-deleted",
                                 "cni-files-missing",
-                                onA("warren cni enable; rm /etc/cni/net.d/10-warren.conflist"))
+                                onA("warren cni enable; rm /etc/cni/net.d/zz-warren.conflist"))
                         .cleanup(onA("warren cni disable")),
                 fault(
                                 "docker-stopped",

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.lab.Await;
+import warren.lab.Command;
 import warren.lab.Lan;
 import warren.lab.Podman;
 import warren.lab.WarrenNode;
@@ -113,6 +114,42 @@ final class PodmanNetavarkTest {
         assertTrue(address().startsWith("10.100.200."), address());
         peer.awaitPing("inside", address());
         assertFalse(peer.reaches("web", address()));
+    }
+
+    @Test
+    void theNameOfAnIsolatedNetworkSelectsThatNetwork() {
+        podman("network create --driver warren --subnet 10.100.202.0/24 vault");
+        node.warren("network", "create", "vault", "--subnet=10.100.201.0/24", "--internal")
+                .orFail();
+        assertRefused(
+                "again without --subnet", "run --rm --network=vault --rootfs /run/rootfs true");
+
+        podman("network rm vault");
+        podman("network create --driver warren --internal vault");
+        run("--network=vault");
+        assertTrue(address().startsWith("10.100.201."), address());
+        assertFalse(peer.reaches("web", address()));
+    }
+
+    @Test
+    void refusesWhatWarrenWouldNotEnforce() {
+        String create = "network create --driver warren %s wrong";
+        assertRefused("cannot be internal", create.formatted("--internal"));
+        assertRefused("isolate", create.formatted("--opt isolate=true"));
+        assertRefused("--opt warren.allow", create.formatted("--label warren.allow=web"));
+        assertRefused("--route", create.formatted("--route 10.1.0.0/16,10.2.0.1"));
+        String run = "run --rm --network=%s --rootfs /run/rootfs true";
+        assertRefused("of the container", run.formatted("warren:allow=web"));
+
+        // An earlier release has accepted the label.
+        podman("network create --driver warren --label note=web labelled");
+        node.machine().sh("sed -i s/note/warren.allow/ /etc/containers/networks/labelled.json");
+        assertRefused("--opt warren.allow", run.formatted("labelled"));
+    }
+
+    private static void assertRefused(String words, String arguments) {
+        Command.Result result = podman.podman(arguments.split(" "));
+        assertTrue(result.exit() != 0 && result.toString().contains(words), result::toString);
     }
 
     private static void run(String... options) {

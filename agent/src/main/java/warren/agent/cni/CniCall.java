@@ -94,6 +94,10 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
                 "correct the file in /etc/cni/net.d");
     }
 
+    static boolean isName(String text) {
+        return text.matches(NAME);
+    }
+
     private String variable(String name) {
         return variables.getOrDefault(name, "");
     }
@@ -128,7 +132,7 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
     Command command() throws CniException {
         Command command = named(variable("CNI_COMMAND"));
         requireVariables(command);
-        if (!network().matches(NAME)) {
+        if (!isName(network())) {
             throw new CniException(
                     Code.CONFIGURATION,
                     "invalid network name: \"" + network() + "\"",

@@ -13,11 +13,12 @@ import warren.agent.attach.Attachments;
 import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
 import warren.agent.feature.Registry;
+import warren.agent.member.NetworkReplica;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.tunnel.Launcher;
 import warren.cluster.node.ClusterDescriptor;
-import warren.control.CniSetup;
+import warren.control.api.CniDetail;
 import warren.control.api.Diagnosis;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
@@ -30,9 +31,13 @@ public final class CniEngine implements Feature {
     private final CniNetwork network;
     private final CniInstallation installation = new CniInstallation(Path.of("/"));
 
-    public CniEngine(NodeFiles files, ClusterDescriptor cluster, Attachments attachments) {
+    public CniEngine(
+            NodeFiles files,
+            ClusterDescriptor cluster,
+            Attachments attachments,
+            NetworkReplica networks) {
         this.files = files;
-        this.network = new CniNetwork(cluster, attachments);
+        this.network = new CniNetwork(cluster, attachments, networks);
         updateLinks();
     }
 
@@ -41,6 +46,7 @@ public final class CniEngine implements Feature {
         registry.addRoute(Routes.ENABLE_CNI, _ -> enable());
         registry.addRoute(Routes.DISABLE_CNI, _ -> disable());
         registry.addFindings(Check.CONTAINERS, this::problems);
+        registry.addFindings(Check.CONTAINERS, network::problems);
     }
 
     /// Earlier releases did not link the plugins that `/opt/cni/bin` hides.
@@ -101,16 +107,16 @@ public final class CniEngine implements Feature {
                 .withCommand("warren cni enable");
     }
 
-    private Outcome<CniSetup> enable() throws IOException {
+    private Outcome<CniDetail> enable() throws IOException {
         boolean complete = files.isCniEnabled() && installationProblem() == null;
         files.enableCni(true);
         return new Outcome<>(installation.install(plugin()), !complete);
     }
 
-    private Outcome<CniSetup> disable() throws IOException {
+    private Outcome<CniDetail> disable() throws IOException {
         network.requireUnused();
         boolean enabled = files.isCniEnabled();
-        CniSetup removed = installation.remove();
+        CniDetail removed = installation.remove();
         files.enableCni(false);
         return new Outcome<>(removed, enabled);
     }
@@ -123,7 +129,7 @@ public final class CniEngine implements Feature {
     /// Removes the plugin and its configuration, and keeps the setting.
     public static void uninstall(NodeFiles files) throws IOException {
         if (files.isCniEnabled()) {
-            CniSetup _ = new CniInstallation(Path.of("/")).remove();
+            CniDetail _ = new CniInstallation(Path.of("/")).remove();
         }
     }
 }

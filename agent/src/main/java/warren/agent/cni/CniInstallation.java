@@ -4,49 +4,40 @@ package warren.agent.cni;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import warren.agent.cni.NetworkFile.Chained;
 import warren.agent.problem.Refusal;
 import warren.control.CniSetup;
+import warren.control.api.CniDetail;
 
 /// Installs the files that container runtimes look for: a network configuration, and the plugins
 /// that it names. Netavark needs only the plugin.
 final class CniInstallation {
-    /// The name of both the network and the plugin.
-    private static final String NAME = "warren";
-
-    private static final String CONFIGURATION = "etc/cni/net.d/10-warren.conflist";
+    private static final String NAME = NetworkFile.NAME;
 
     /// Where Podman's netavark looks for plugins first. Few systems have it.
     private static final String NETAVARK = "usr/local/libexec/netavark";
 
-    /// A plugin that runs after Warren's if it is installed, and the capability that it provides.
-    private record Chained(String plugin, String capability) {}
-
-    private static final List<Chained> CHAINED =
-            List.of(new Chained("portmap", "portMappings"), new Chained("bandwidth", "bandwidth"));
-
     private final Path root;
     private final PluginDirectories directories;
+    private final ConfigurationDirectory configurations;
 
     /// @param root the root of the host's file system
     CniInstallation(Path root) {
         this.root = root;
+        this.configurations = new ConfigurationDirectory(root);
         this.directories =
-                new PluginDirectories(root, NAME, CHAINED.stream().map(Chained::plugin).toList());
+                new PluginDirectories(
+                        root, NAME, NetworkFile.CHAINED.stream().map(Chained::plugin).toList());
     }
 
-    /// Installs or updates the plugin and its configuration.
+    /// Installs or updates the plugin, and its configuration unless that has been edited.
     ///
     /// @param launcher the plugin's executable, see `packaging/cni`
-    CniSetup install(Path launcher) throws IOException {
+    CniDetail install(Path launcher) throws IOException {
         if (!Files.isExecutable(launcher)) {
             throw Refusal.of("there is no CNI plugin at " + launcher, "install Warren again");
         }
@@ -65,26 +56,31 @@ final class CniInstallation {
         }
         List<Chained> present = new ArrayList<>();
         List<String> missing = new ArrayList<>();
-        for (Chained next : CHAINED) {
+        for (Chained next : NetworkFile.CHAINED) {
             if (directories.find(next.plugin()) != null) {
                 present.add(next);
             } else {
                 missing.add(next.plugin());
             }
         }
-        configure(present);
-        return new CniSetup(NAME, "/" + CONFIGURATION, missing);
+        Path file = configurations.install(NetworkFile.text(version(present), present));
+        Path first = Objects.requireNonNullElse(configurations.first(), file);
+        return new CniDetail(
+                new CniSetup(NAME, onHost(file), missing),
+                configurations.isEdited(file),
+                onHost(first));
+    }
+
+    private String onHost(Path file) {
+        return "/" + root.relativize(file);
     }
 
     /// The files that runtimes need and that no longer exist. The configuration may be renamed,
     /// which is how runtimes order networks.
-    List<Path> missing() {
+    List<Path> missing() throws IOException {
         List<Path> missing = new ArrayList<>();
-        Path configuration = root.resolve(CONFIGURATION);
-        String[] names = configuration.resolveSibling("").toFile().list();
-        if (names == null
-                || Stream.of(names).noneMatch(name -> name.endsWith(NAME + ".conflist"))) {
-            missing.add(configuration);
+        if (!configurations.hasConfiguration()) {
+            missing.add(configurations.newFile());
         }
         Path plugin = directories.primaryLink();
         if (!Files.exists(plugin)) {
@@ -107,13 +103,16 @@ final class CniInstallation {
         }
     }
 
-    /// Removes what [#install] created, except `/etc/cni/net.d`: containerd exits if that is
-    /// deleted.
-    CniSetup remove() throws IOException {
-        Files.deleteIfExists(root.resolve(CONFIGURATION));
+    /// Removes what [#install] created. See [ConfigurationDirectory#remove] for an edited file.
+    CniDetail remove() throws IOException {
+        Path aside = configurations.remove();
         Files.deleteIfExists(root.resolve(NETAVARK).resolve(NAME));
         directories.unlink();
-        return new CniSetup(NAME, "/" + CONFIGURATION, List.of());
+        return new CniDetail(
+                new CniSetup(
+                        NAME, onHost(aside == null ? configurations.newFile() : aside), List.of()),
+                aside != null,
+                null);
     }
 
     /// One version applies to the whole chain. It is 1.0.0 unless a plugin predates that, as those
@@ -122,31 +121,11 @@ final class CniInstallation {
         for (Chained next : chained) {
             Path plugin = directories.find(next.plugin());
             List<String> supported = plugin == null ? List.of() : PluginVersions.of(plugin);
-            if (supported.contains("0.4.0") && !supported.contains("1.0.0")) {
-                return "0.4.0";
+            if (supported.contains(NetworkFile.OLD_VERSION)
+                    && !supported.contains(NetworkFile.VERSION)) {
+                return NetworkFile.OLD_VERSION;
             }
         }
-        return "1.0.0";
-    }
-
-    private void configure(List<Chained> chained) throws IOException {
-        ObjectNode configuration = JsonMapper.shared().createObjectNode();
-        configuration.put("cniVersion", version(chained)).put("name", NAME);
-        ArrayNode plugins = configuration.putArray("plugins");
-        plugins.addObject()
-                .put("type", NAME)
-                .putObject("capabilities")
-                .put("ips", true)
-                .put("aliases", true);
-        for (Chained next : chained) {
-            ObjectNode plugin = plugins.addObject().put("type", next.plugin());
-            plugin.putObject("capabilities").put(next.capability(), true);
-        }
-        Path file = root.resolve(CONFIGURATION);
-        Path written = file.resolveSibling("." + NAME);
-        Files.createDirectories(file.getParent());
-        ObjectWriter pretty = JsonMapper.shared().writerWithDefaultPrettyPrinter();
-        Files.write(written, pretty.writeValueAsBytes(configuration));
-        Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+        return NetworkFile.VERSION;
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,10 +15,16 @@ import warren.agent.attach.Attachments;
 import warren.agent.cni.CniException.Code;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerLink;
+import warren.agent.member.NetworkReplica;
+import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
+import warren.cluster.network.NetworkEntry.Definition;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
 import warren.control.RefusedException;
+import warren.control.api.Diagnosis;
+import warren.control.text.NameList;
 import warren.net.IpAddress;
 
 /// Implements the CNI commands for this node. Thread-safe.
@@ -25,16 +32,17 @@ import warren.net.IpAddress;
 /// Several configurations may use this plugin, and the runtime treats each as a network. So an
 /// attachment's key consists of the network name, container ID and interface name. An attachment
 /// lasts as long as its network namespace, even if its `DEL` never arrives.
-public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
+public record CniNetwork(
+        ClusterDescriptor cluster, Attachments attachments, NetworkReplica networks) {
     private static final Logger LOG = System.getLogger(CniNetwork.class.getName());
 
     /// The common prefix of the keys of a network's containers.
-    private static String prefix(CniCall call) {
-        return Container.CNI_PREFIX + call.network() + "/";
+    private static String prefix(String network) {
+        return Container.CNI_PREFIX + network + "/";
     }
 
     private static String key(CniCall call) {
-        return prefix(call) + call.container() + "/" + call.ifname();
+        return prefix(call.network()) + call.container() + "/" + call.ifname();
     }
 
     /// Refuses while there are containers that CNI attached.
@@ -47,8 +55,50 @@ public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
         }
     }
 
+    /// @param notYet the error while the cluster's networks are unknown
+    CniOptions options(CniCall call, Code notYet) throws CniException, IOException {
+        NetworkTable table =
+                NetworkSelection.needsTable(call) ? networks.awaitTable() : networks.table();
+        if (table == null) {
+            throw new CniException(
+                    notYet,
+                    "this node does not know yet whether "
+                            + call.network()
+                            + " is an isolated network of the cluster",
+                    "try again once the node reaches another member; see `warren status`");
+        }
+        return CniOptions.of(call, cluster, table);
+    }
+
+    /// The running containers that were started before the cluster had an isolated network with the
+    /// name of their network, and that are therefore elsewhere.
+    List<Diagnosis> problems() {
+        List<Diagnosis> problems = new ArrayList<>();
+        for (Definition network : networks.table().definitions()) {
+            List<String> outside =
+                    attachments.all().stream()
+                            .filter(it -> it.name().startsWith(prefix(network.name())))
+                            .filter(it -> !network.prefix(cluster.network()).contains(it.address()))
+                            .map(Container::title)
+                            .toList();
+            if (!outside.isEmpty()) {
+                problems.add(outsideNetwork(network.name(), outside));
+            }
+        }
+        return problems;
+    }
+
+    static Diagnosis outsideNetwork(String network, List<String> containers) {
+        return ProblemCode.NETWORK_CONFLICT
+                .of("containers use a different network named " + network)
+                .because(
+                        "they were started before the cluster had that network: "
+                                + NameList.of(containers, 5))
+                .fix("restart these containers on this node");
+    }
+
     ObjectNode add(CniCall call) throws CniException, IOException {
-        CniOptions options = CniOptions.of(call, cluster);
+        CniOptions options = options(call, Code.TRY_LATER);
         String key = key(call);
         requireUsable(call, key);
         if (attachments.isAttached(key)) {
@@ -152,7 +202,7 @@ public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
 
     /// Throws if an `ADD` would fail.
     void status(CniCall call) throws CniException, IOException {
-        CniOptions _ = CniOptions.of(call, cluster);
+        CniOptions _ = options(call, Code.UNAVAILABLE);
         try {
             attachments.requireReady();
         } catch (RefusedException e) {
@@ -170,7 +220,7 @@ public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
     void collectGarbage(CniCall call) throws CniException, IOException {
         Set<String> known = known(call);
         for (String key : attachments.reserved().keySet()) {
-            if (key.startsWith(prefix(call)) && !known.contains(key)) {
+            if (key.startsWith(prefix(call.network())) && !known.contains(key)) {
                 LOG.log(
                         Level.INFO,
                         "detaching a container that its runtime no longer lists name={0}",
@@ -188,7 +238,7 @@ public record CniNetwork(ClusterDescriptor cluster, Attachments attachments) {
             String container = each.path("containerID").stringValue("");
             String ifname = each.path("ifname").stringValue("");
             isList &= !container.isEmpty() && !ifname.isEmpty();
-            known.add(prefix(call) + container + "/" + ifname);
+            known.add(prefix(call.network()) + container + "/" + ifname);
         }
         if (!isList) {
             throw new CniException(

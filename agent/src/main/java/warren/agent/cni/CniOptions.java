@@ -11,11 +11,11 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.cni.CniException.Code;
 import warren.agent.container.AccessRule;
 import warren.agent.container.ContainerNames;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
-import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -25,11 +25,16 @@ import warren.net.IpPrefix;
 /// @param address the requested address, or an isolated subnet for any address in it; null for any
 ///     address of the default network
 /// @param names the container's DNS names
-record CniOptions(@Nullable IpPrefix address, ContainerNames names, @Nullable AccessRule rule) {
+record CniOptions(
+        ContainerNetwork network,
+        @Nullable IpPrefix address,
+        ContainerNames names,
+        @Nullable AccessRule rule) {
     private static final String ONE_ADDRESS =
             "request one IPv4 address of the overlay network; the IPv6 address is derived from it";
 
-    static CniOptions of(CniCall call, ClusterDescriptor cluster) throws CniException {
+    static CniOptions of(CniCall call, ClusterDescriptor cluster, NetworkTable networks)
+            throws CniException {
         JsonNode ipam = call.configuration().path("ipam");
         if (ipam.isValueNode() ? !ipam.isNull() : !ipam.isEmpty()) {
             throw new CniException(
@@ -37,9 +42,10 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names, @Nullable Ac
                     "not supported in the network configuration: ipam: " + ipam,
                     "remove it: the agent assigns addresses");
         }
-        ContainerNetwork network = network(call, cluster.network());
+        StrayKeys.check(call);
+        ContainerNetwork network = new NetworkSelection(cluster.network(), networks).select(call);
         return new CniOptions(
-                requested(network, address(call, cluster.id())), names(call), rule(call));
+                network, requested(network, address(call, cluster.id())), names(call), rule(call));
     }
 
     /// In order of precedence: `runtimeConfig`, `args.cni`, `args`, `CNI_ARGS`, and the plugin's
@@ -76,28 +82,6 @@ record CniOptions(@Nullable IpPrefix address, ContainerNames names, @Nullable Ac
                         .toList();
         return ContainerNames.of(
                 pod == null || pod.isEmpty() ? call.container() : pod, aliases, network);
-    }
-
-    /// The isolated network that the configuration's `subnet` names, or else the default one.
-    private static ContainerNetwork network(CniCall call, OverlayNetwork overlay)
-            throws CniException {
-        JsonNode subnet = call.configuration().path("subnet");
-        if (subnet.isMissingNode()) {
-            return overlay.common();
-        }
-        try {
-            IpPrefix prefix = IpPrefix.parseExact(subnet.asString());
-            ContainerNetwork network = overlay.around(prefix.address());
-            if (network.prefix().equals(prefix)) {
-                return network;
-            }
-        } catch (IllegalArgumentException _) {
-            // Reported below, like a valid subnet that is not a Warren network.
-        }
-        throw new CniException(
-                Code.CONFIGURATION,
-                "subnet: " + subnet + " is not a Warren network",
-                overlay.networks());
     }
 
     private static @Nullable IpPrefix requested(

@@ -4,11 +4,13 @@ package warren.agent.cni;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.api.CniResponse;
 import warren.agent.cni.CniCall.Command;
 import warren.agent.cni.CniException.Code;
+import warren.cluster.node.ContainerNetwork;
 import warren.control.RefusedException;
 import warren.control.text.UserText;
 
@@ -17,7 +19,8 @@ public final class CniPlugin {
     private static final Logger LOG = System.getLogger(CniPlugin.class.getName());
 
     private final Source source;
-    private final Netavark netavark = new Netavark(this::answer);
+    private final Netavark netavark = new Netavark(this::answer, this::select, Path.of("/"));
+    private final ConfigurationDirectory configurations = new ConfigurationDirectory(Path.of("/"));
 
     /// Supplies the network of the running node.
     public interface Source {
@@ -32,15 +35,46 @@ public final class CniPlugin {
     /// @param request see [CniCall#parse]
     public CniResponse answer(byte[] request) {
         try {
-            return netavark.answer(CniCall.parse(request));
+            CniCall call = CniCall.parse(request);
+            return Netavark.isSubcommand(call)
+                    ? netavark.answer(call)
+                    : answer(call, () -> runWithFile(call));
         } catch (CniException e) {
             return error(CniCall.VERSIONS.getLast(), e);
         }
     }
 
+    /// Returns the plugin's output; empty if there is none.
+    private interface Work {
+        String run() throws CniException, IOException;
+    }
+
     private CniResponse answer(CniCall call) {
+        return answer(call, () -> run(call.command(), call));
+    }
+
+    /// Answers with the isolated subnet that the call selects; empty for the default network.
+    private CniResponse select(CniCall call) {
+        return answer(
+                call,
+                () -> {
+                    ContainerNetwork network =
+                            network(Code.TRY_LATER).options(call, Code.TRY_LATER).network();
+                    return network.isCommon() ? "" : network.toString();
+                });
+    }
+
+    private String runWithFile(CniCall call) throws CniException, IOException {
+        Command command = call.command();
+        if (command == Command.ADD) {
+            configurations.checkKeys(call.network());
+        }
+        return run(command, call);
+    }
+
+    private static CniResponse answer(CniCall call, Work work) {
         try {
-            return new CniResponse(true, run(call.command(), call));
+            return new CniResponse(true, work.run());
         } catch (CniException e) {
             return error(call.version(), e);
         } catch (IOException e) {

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.cni;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -15,9 +19,22 @@ import warren.control.text.UserText;
 
 /// Implements the [plugin API](https://github.com/containers/netavark/blob/main/plugin-API.md) of
 /// Podman's netavark by translating each subcommand into the equivalent CNI call.
-record Netavark(Function<CniCall, CniResponse> cni) {
+///
+/// @param select returns the isolated subnet of a call's network as its text; empty for the default
+///     network
+/// @param root the root of the host's file system
+record Netavark(
+        Function<CniCall, CniResponse> cni, Function<CniCall, CniResponse> select, Path root) {
     /// The network option that holds an isolated subnet. Podman stores it and passes it back.
-    private static final String SUBNET = "subnet";
+    private static final String SUBNET = NetworkSelection.SUBNET;
+
+    /// Podman's default `network_config_dir`.
+    private static final String NETWORKS = "etc/containers/networks";
+
+    static boolean isSubcommand(CniCall call) {
+        return List.of("create", "setup", "teardown")
+                .contains(call.variables().getOrDefault("CNI_COMMAND", ""));
+    }
 
     /// @param call with a subcommand as its `CNI_COMMAND`
     CniResponse answer(CniCall call) {
@@ -25,27 +42,73 @@ record Netavark(Function<CniCall, CniResponse> cni) {
         return switch (call.variables().get("CNI_COMMAND")) {
             case "create" -> create(input);
             case "setup" -> setup(input, call.netns());
-            case "teardown" -> call("DEL", input, call.netns());
-            case null, default -> cni.apply(call);
+            case null, default -> call(cni, "DEL", input, call.netns());
         };
     }
 
     /// With the IPAM driver `none` and no subnet, Podman does not assign addresses itself. It still
     /// passes on those that users request.
     private CniResponse create(JsonNode input) {
-        if (input.path("internal").booleanValue(false) || input.path("subnets").size() > 1) {
-            return error("a Warren network cannot be internal or have several subnets");
+        String unsupported = unsupported(input, input.path("labels"));
+        if (unsupported != null) {
+            return error(unsupported);
         }
         ObjectNode network = ((ObjectNode) input).deepCopy();
         JsonNode subnet = input.at("/subnets/0/subnet");
         if (subnet.isString()) {
-            network.withObject("options").set(SUBNET, subnet);
+            if (input.path("options").has(SUBNET)
+                    && !input.path("options").path(SUBNET).equals(subnet)) {
+                return error("--subnet and the option subnet differ");
+            }
+            options(network).set(SUBNET, subnet);
         }
         network.putArray("subnets");
         network.put("dns_enabled", false).putObject("ipam_options").put("driver", "none");
-        CniResponse status =
-                call("STATUS", JsonNodeFactory.instance.objectNode().set("network", network), "");
-        return status.isDone() ? new CniResponse(true, network.toString()) : status;
+        JsonNode request = JsonNodeFactory.instance.objectNode().set("network", network);
+        CniResponse status = call(cni, "STATUS", request, "");
+        CniResponse selected = status.isDone() ? call(select, "STATUS", request, "") : status;
+        if (!selected.isDone()) {
+            return selected;
+        }
+        // The stored subnet keeps the network isolated in a cluster or a release without its name.
+        if (!selected.json().isEmpty()) {
+            options(network).put(SUBNET, selected.json());
+        }
+        return new CniResponse(true, network.toString());
+    }
+
+    private static ObjectNode options(ObjectNode network) {
+        return network.path("options") instanceof ObjectNode options
+                ? options
+                : network.putObject("options");
+    }
+
+    /// Describes a setting of the network that Warren would not enforce; null if there is none.
+    private static @Nullable String unsupported(JsonNode network, JsonNode labels) {
+        if (network.path("subnets").size() > 1) {
+            return "a Warren network cannot have several subnets";
+        }
+        if (!network.at("/subnets/0/lease_range").isEmpty() || !network.path("routes").isEmpty()) {
+            return "a Warren network supports neither --ip-range nor --route";
+        }
+        String label = StrayKeys.findLabel(labels);
+        if (label != null) {
+            return "the network's label \"%s\" has no effect; create the network with --opt %s=RULE instead"
+                    .formatted(label, AccessRule.OPTION);
+        }
+        return unknownOption(
+                network.path("options"), List.of(AccessRule.OPTION, SUBNET), "network");
+    }
+
+    private static @Nullable String unknownOption(JsonNode options, List<String> known, String of) {
+        return options.propertyNames().stream()
+                .filter(it -> !known.contains(it))
+                .map(
+                        it ->
+                                "unknown option \"%s\" of the %s; Warren supports only %s"
+                                        .formatted(it, of, String.join(" and ", known)))
+                .findFirst()
+                .orElse(null);
     }
 
     private CniResponse setup(JsonNode input, String netns) {
@@ -57,12 +120,34 @@ record Netavark(Function<CniCall, CniResponse> cni) {
                             + AccessRule.OPTION
                             + " with spaces");
         }
-
-        CniResponse added = call("ADD", input, netns);
+        String unsupported;
+        try {
+            unsupported = unsupported(input.path("network"), storedLabels(input.path("network")));
+        } catch (IOException e) {
+            return error("cannot read the Podman network's labels: " + e);
+        }
+        if (unsupported == null) {
+            unsupported = unknownOption(options, List.of(AccessRule.OPTION), "container");
+        }
+        if (unsupported != null) {
+            return error(unsupported);
+        }
+        CniResponse added = call(cni, "ADD", input, netns);
         return added.isDone() ? new CniResponse(true, status(added.json())) : added;
     }
 
-    private CniResponse call(String command, JsonNode input, String netns) {
+    /// Netavark leaves a network's labels out of `setup`, and earlier releases accepted any label.
+    private JsonNode storedLabels(JsonNode network) throws IOException {
+        String name = network.path("name").stringValue("");
+        if (network.has("labels") || !CniCall.isName(name)) {
+            return network.path("labels");
+        }
+        Path file = root.resolve(NETWORKS).resolve(name + ".json");
+        return ConfigurationDirectory.parse(ConfigurationDirectory.read(file)).path("labels");
+    }
+
+    private static CniResponse call(
+            Function<CniCall, CniResponse> handler, String command, JsonNode input, String netns) {
         JsonNode network = input.path("network");
         JsonNode options = input.path("network_options");
         Map<String, String> variables = new HashMap<>();
@@ -77,6 +162,9 @@ record Netavark(Function<CniCall, CniResponse> cni) {
         if (network.path("options").has(SUBNET)) {
             configuration.set(SUBNET, network.path("options").path(SUBNET));
         }
+        if (network.path(NetworkSelection.INTERNAL).booleanValue(false)) {
+            configuration.put(NetworkSelection.INTERNAL, true);
+        }
         ObjectNode runtime = configuration.putObject("runtimeConfig");
         runtime.set("ips", options.path("static_ips"));
         runtime.putObject("aliases")
@@ -84,8 +172,9 @@ record Netavark(Function<CniCall, CniResponse> cni) {
         // The container's options for this network take precedence over the network's own.
         ObjectNode arguments = configuration.putObject("args");
         network.path("options").forEachEntry(arguments::set);
+        arguments.remove(SUBNET);
         arguments.set("cni", options.path("options"));
-        CniResponse answer = cni.apply(new CniCall(Map.copyOf(variables), configuration));
+        CniResponse answer = handler.apply(new CniCall(Map.copyOf(variables), configuration));
         if (answer.isDone()) {
             return answer;
         }

@@ -100,7 +100,7 @@ final class NodeComponents {
         discovery = new DiscoveryFeature(core);
         docker = new DockerEngine(core, attachments, discovery.own());
         gossip.networks().onChange(docker::wake);
-        cni = new CniEngine(files, cluster, attachments);
+        cni = new CniEngine(files, cluster, attachments, gossip.networks());
         devices =
                 new DeviceFeature(
                         core, dataPlane.gateway, dataPlane.names, attachments, reconciler);

@@ -38,6 +38,7 @@ import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.Token;
+import warren.control.api.CniDetail;
 import warren.control.api.ContainerDetail;
 import warren.control.api.Diagnosis;
 import warren.control.api.Outcome;
@@ -92,9 +93,17 @@ class HttpApiTest {
         assertEquals("enabled", client.docker(true).name());
         assertEquals("disabled", client.docker(false).name());
         node.routes.add(
-                Routes.ENABLE_CNI, _ -> Outcome.changed(new CniSetup("enabled", "f", List.of())));
+                Routes.ENABLE_CNI,
+                _ ->
+                        Outcome.changed(
+                                new CniDetail(
+                                        new CniSetup("enabled", "f", List.of()), null, null)));
         node.routes.add(
-                Routes.DISABLE_CNI, _ -> Outcome.changed(new CniSetup("disabled", "f", List.of())));
+                Routes.DISABLE_CNI,
+                _ ->
+                        Outcome.changed(
+                                new CniDetail(
+                                        new CniSetup("disabled", "f", List.of()), null, null)));
         assertEquals("enabled", client.cni(true).name());
         assertEquals("disabled", client.cni(false).name());
     }

@@ -36,7 +36,7 @@ final class CniCompatibilityTest {
                 "#!/bin/sh\n[ $CNI_COMMAND = VERSION ] && echo '" + reply + "'");
         new CniInstallation(root)
                 .install(script("cni", Files.readString(Path.of("../packaging/cni"))));
-        Path file = root.resolve("etc/cni/net.d/10-warren.conflist");
+        Path file = root.resolve("etc/cni/net.d/zz-warren.conflist");
         assertEquals(version, JsonMapper.shared().readTree(file).path("cniVersion").stringValue());
     }
 

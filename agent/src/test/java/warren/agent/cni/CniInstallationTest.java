@@ -16,10 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.control.RefusedException;
+import warren.control.api.CniDetail;
 
 /// Uses a temporary directory as the root of the file system.
 class CniInstallationTest {
@@ -42,7 +44,7 @@ class CniInstallationTest {
     }
 
     private List<String> plugins() throws IOException {
-        Path file = root.resolve("etc/cni/net.d/10-warren.conflist");
+        Path file = root.resolve("etc/cni/net.d/zz-warren.conflist");
         JsonNode plugins = JsonMapper.shared().readTree(Files.readAllBytes(file)).path("plugins");
         return plugins.valueStream().map(each -> each.path("type").stringValue()).toList();
     }
@@ -74,7 +76,7 @@ class CniInstallationTest {
         Path bridge = program(directory + "/bridge");
         program(directory + "/portmap");
         for (int i = 0; i < 2; i++) {
-            assertEquals(List.of("bandwidth"), installation.install(launcher).missing());
+            assertEquals(List.of("bandwidth"), installation.install(launcher).setup().missing());
             assertEquals(bridge, nerdctlDirectory().resolve("bridge").toRealPath());
             assertEquals(launcher, nerdctlDirectory().resolve("warren").toRealPath());
         }
@@ -148,7 +150,7 @@ class CniInstallationTest {
     @Test
     void reportsDeletedFilesButNotARenamedConfiguration() throws IOException {
         installation.install(launcher);
-        Path file = root.resolve("etc/cni/net.d/10-warren.conflist");
+        Path file = root.resolve("etc/cni/net.d/zz-warren.conflist");
         Path renamed = Files.move(file, file.resolveSibling("00-warren.conflist"));
         assertEquals(List.of(), installation.missing());
         Files.delete(renamed);
@@ -160,14 +162,14 @@ class CniInstallationTest {
     void linksChainedPluginsIntoEveryDirectory() throws IOException {
         program("usr/lib/cni/portmap");
         program("usr/lib/cni/tuning");
-        assertEquals(List.of("bandwidth"), installation.install(launcher).missing());
+        assertEquals(List.of("bandwidth"), installation.install(launcher).setup().missing());
         assertEquals(List.of("warren", "portmap"), plugins());
         assertEquals(List.of("portmap", "tuning", "warren"), in("opt/cni/bin"));
         assertEquals(launcher, root.resolve("opt/cni/bin/warren").toRealPath());
         assertEquals(launcher, root.resolve("usr/local/libexec/netavark/warren").toRealPath());
 
         program("usr/lib/cni/bandwidth");
-        assertEquals(List.of(), installation.install(launcher).missing());
+        assertEquals(List.of(), installation.install(launcher).setup().missing());
         assertEquals(List.of("warren", "portmap", "bandwidth"), plugins());
         assertTrue(Files.isExecutable(root.resolve("opt/cni/bin/bandwidth")));
     }
@@ -176,13 +178,116 @@ class CniInstallationTest {
     void removesOnlyWhatItInstalled() throws IOException {
         program("usr/lib/cni/portmap");
         program("opt/cni/bin/bandwidth");
-        assertEquals(List.of(), installation.install(launcher).missing());
-        assertEquals(List.of(), installation.remove().missing());
+        assertEquals(List.of(), installation.install(launcher).setup().missing());
+        assertEquals(List.of(), installation.remove().setup().missing());
         assertEquals(List.of("bandwidth"), in("opt/cni/bin"));
         assertEquals(List.of("portmap"), in("usr/lib/cni"));
         assertEquals(List.of(), in("etc/cni/net.d"));
         assertEquals(List.of(), in("usr/local/libexec/netavark"));
         assertFalse(Files.isSymbolicLink(root.resolve("usr/lib/cni/portmap")));
+    }
+
+    private Path configuration(String name, String text) throws IOException {
+        return Files.writeString(
+                Files.createDirectories(root.resolve("etc/cni/net.d")).resolve(name), text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "100-crio-bridge.conflist",
+                "99-loopback.conf",
+                "nerdctl-bridge.conflist",
+                "zzz.json"
+            })
+    void doesNotBecomeTheDefaultBesideAnotherNetwork(String other) throws IOException {
+        configuration(other, "{\"name\":\"other\"}");
+        for (int i = 0; i < 2; i++) {
+            CniDetail detail = installation.install(launcher);
+            assertEquals("/etc/cni/net.d/" + other, detail.defaultFile());
+            assertEquals(
+                    List.of(other, Path.of(detail.setup().file()).getFileName().toString()),
+                    in("etc/cni/net.d"));
+        }
+        installation.remove();
+        assertEquals(List.of(other), in("etc/cni/net.d"));
+    }
+
+    /// What release 0.3.0 wrote on a host without other plugins.
+    private static final String EARLIER =
+            """
+            {
+              "cniVersion" : "1.0.0",
+              "name" : "warren",
+              "plugins" : [ {
+                "type" : "warren",
+                "capabilities" : {
+                  "ips" : true,
+                  "aliases" : true
+                }
+              } ]
+            }""";
+
+    private static final String EDITED =
+            EARLIER.replace("\"type\"", "\"warren.allow\": \"web\", \"type\"");
+
+    @Test
+    void anEarlierInstallationIsUpdatedInItsPlace() throws IOException {
+        Path file = configuration("10-warren.conflist", EARLIER);
+        program("usr/lib/cni/portmap");
+
+        assertEquals(false, installation.install(launcher).edited());
+        assertEquals(List.of("10-warren.conflist"), in("etc/cni/net.d"));
+        assertTrue(Files.readString(file).contains("portmap"));
+        installation.remove();
+        assertEquals(List.of(), in("etc/cni/net.d"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "zz-warren.conflist, zz-warren.conflist",
+        "10-warren.conflist, zz-warren.conflist",
+        "00-warren.conflist, 00-warren.conflist"
+    })
+    void anEditSurvivesEnablingAndDisabling(String name, String restored) throws IOException {
+        for (String text : List.of(EDITED, EDITED + " {", EARLIER + "\n")) {
+            Path file = configuration(name, text);
+            assertEquals(true, installation.install(launcher).edited());
+            assertEquals(List.of(name), in("etc/cni/net.d"));
+            assertEquals(text, Files.readString(file));
+
+            assertEquals(
+                    "/etc/cni/net.d/" + name + ".disabled", installation.remove().setup().file());
+            installation.remove();
+            assertEquals(List.of(name + ".disabled"), in("etc/cni/net.d"));
+
+            installation.install(launcher);
+            assertEquals(List.of(restored), in("etc/cni/net.d"));
+            assertEquals(text, Files.readString(file.resolveSibling(restored)));
+            Files.delete(file.resolveSibling(restored));
+        }
+    }
+
+    @Test
+    void aRenamedFileKeepsItsNameAndACopyIsLeftAlone() throws IOException {
+        configuration("00-overlay.conflist", EARLIER);
+        configuration(
+                "db-warren.conflist", EDITED.replace("\"name\" : \"warren", "\"name\" : \"db"));
+        installation.remove();
+        assertEquals(
+                List.of("00-overlay.conflist.disabled", "db-warren.conflist"), in("etc/cni/net.d"));
+        installation.install(launcher);
+        assertEquals(List.of("00-overlay.conflist", "db-warren.conflist"), in("etc/cni/net.d"));
+    }
+
+    @Test
+    void settingAFileAsideKeepsAnOlderOne() throws IOException {
+        Path older = configuration("zz-warren.conflist.disabled", "older");
+        configuration("zz-warren.conflist", EDITED);
+        installation.remove();
+        assertEquals(EDITED, Files.readString(older));
+        assertEquals(
+                "older", Files.readString(older.resolveSibling("zz-warren.conflist.disabled.1")));
     }
 
     @Test

@@ -12,6 +12,7 @@ public final class CniSamples {
     public static List<Diagnosis> all() {
         return List.of(
                 CniEngine.filesMissing(List.of(Path.of("/opt/cni/bin/warren"))),
-                CniEngine.pluginsHidden(Path.of("/usr/lib/cni")));
+                CniEngine.pluginsHidden(Path.of("/usr/lib/cni")),
+                CniNetwork.outsideNetwork("back", List.of("db", "web")));
     }
 }

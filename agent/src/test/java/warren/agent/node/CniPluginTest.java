@@ -22,6 +22,7 @@ import warren.agent.api.CniResponse;
 import warren.agent.container.ContainerLink;
 import warren.control.AttachRequest;
 import warren.control.ContainerStatus;
+import warren.control.NetworkRequest;
 import warren.control.api.Routes;
 import warren.net.IpPrefix;
 
@@ -393,6 +394,25 @@ class CniPluginTest extends PluginTest {
 
     private static String ips(String... addresses) {
         return JsonMapper.shared().writeValueAsString(Map.of("ips", addresses));
+    }
+
+    @Test
+    void theNameOfAnIsolatedNetworkSelectsThatNetwork() throws IOException {
+        agent.daemon()
+                .call(Routes.CREATE_NETWORK, new NetworkRequest("back", "10.100.200.0/24", false));
+        Call add = call("ADD").set("name", "\"back\"");
+        add.succeed();
+        assertTrue(address().startsWith("10.100.200."), address());
+        add.set("internal", "true").fail(FIELD, "cannot be internal");
+        add.set("subnet", "\"10.100.201.0/24\"").fail(CONFIGURATION, "remove `subnet`");
+    }
+
+    @Test
+    void aMisspeltKeyFailsAddButNotDel() {
+        call("ADD").set("allow", "\"web\"").fail(FIELD, "allow", "web");
+        call("ADD").with("CNI_ARGS", "ALLOW=web").fail(CONFIGURATION, "ALLOW");
+        assertEquals(List.of(), containers());
+        call("DEL").set("allow", "\"web\"").succeed();
     }
 
     @Test

@@ -7,14 +7,18 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
 import warren.agent.api.CniResponse;
 import warren.control.ContainerStatus;
+import warren.control.NetworkRequest;
 import warren.control.api.Routes;
 
 /// What netavark and Podman write to a plugin, and what they read. The machine is in memory.
@@ -141,6 +145,164 @@ class NetavarkPluginTest extends PluginTest {
         String address = containers().getFirst().address();
         assertTrue(address.startsWith("10.100.200."), address);
         succeed("create", withSubnets("10.100.0.0/16"));
+    }
+
+    private static String named(String name) {
+        return NETWORK.replace("\"name\":\"warren", "\"name\":\"" + name);
+    }
+
+    private static String with(String network, String field) {
+        return network.replace("\"id\"", field + ",\"id\"");
+    }
+
+    private void createInCluster(String name, String subnet, boolean internal) throws IOException {
+        agent.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest(name, subnet, internal));
+    }
+
+    private void assertStartsIn(String addresses, String network) {
+        succeed("setup", container(network, "null"));
+        String address = containers().getFirst().address();
+        assertTrue(address.startsWith(addresses), address);
+        succeed("teardown", container(network, "null"));
+    }
+
+    @Test
+    void aNetworkWithTheNameOfAnIsolatedNetworkIsThatNetwork() throws IOException {
+        String earlier = succeed("create", named("back"));
+        succeed("setup", container(earlier, "null"));
+        createInCluster("back", "10.100.200.0/24", false);
+        agents.pass(Duration.ofSeconds(10));
+        assertTrue(agent.status().problems().toString().contains("a different network named back"));
+        succeed("teardown", container(earlier, "null"));
+
+        String later = succeed("create", named("back"));
+        assertTrue(later.contains("\"options\":{\"subnet\":\"10.100.200.0/24\"}"), later);
+        assertStartsIn("10.100.200.", earlier);
+        assertStartsIn("10.100.200.", later);
+        fail("setup", container(earlier, "[\"10.100.0.9\"]"), "not in 10.100.200.0/24");
+        fail("create", named("Back"), "differs only in case");
+
+        agents.pass(Duration.ofSeconds(10));
+        agent.daemon().call(Routes.REMOVE_NETWORK, new NetworkRequest("back"));
+        fail("setup", container(earlier, "null"), "back was removed");
+        fail("setup", container(later, "null"), "back was removed");
+    }
+
+    @Test
+    void refusesTheNameOfAnIsolatedNetworkWithAnotherSubnet() throws IOException {
+        String other = with(named("back"), "\"subnets\":[{\"subnet\":\"10.100.201.0/24\"}]");
+        String earlier = succeed("create", other);
+        createInCluster("back", "10.100.200.0/24", false);
+
+        fail("create", other, "back is 10.100.200.0/24");
+        fail("create", other.replace("201.0/24", "0.0/16"), "back is 10.100.200.0/24");
+        fail("setup", container(earlier, "null"), "again without --subnet");
+    }
+
+    @Test
+    void refusesANetworkThatAConflictHasDisabled() throws IOException {
+        createInCluster("front", "10.100.192.0/24", false);
+        agents.pass(Duration.ofSeconds(1));
+        agent.daemon().running().components().gossip.networks().define("back", 1, false);
+
+        fail("create", named("back"), "front got its subnet first");
+        fail("setup", container(named("back"), "null"), "front got its subnet first");
+    }
+
+    @Test
+    void aNetworkIsInternalOnlyIfTheClustersNetworkIs() throws IOException {
+        createInCluster("back", "10.100.200.0/24", false);
+        createInCluster("sealed", "10.100.201.0/24", true);
+        for (String name : List.of("back", "other")) {
+            String network = named(name).replace("\"internal\":false", "\"internal\":true");
+            fail("create", network, "cannot be internal");
+            fail("setup", container(network, "null"), "cannot be internal");
+        }
+        assertStartsIn(
+                "10.100.201.",
+                succeed(
+                        "create",
+                        named("sealed").replace("\"internal\":false", "\"internal\":true")));
+    }
+
+    @Test
+    void aNodeThatHasJustJoinedWaitsForTheClustersNetworks() throws IOException {
+        createInCluster("back", "10.100.200.0/24", false);
+        agent = agents.join("b", agent);
+
+        assertTrue(succeed("create", named("back")).contains("10.100.200.0/24"));
+    }
+
+    @Test
+    void aRestartedAgentLearnsTheNetworksThatItHasMissed() throws IOException {
+        Agents.Agent first = agent;
+        Agents.Agent second = agents.join("b", first);
+        createInCluster("front", "10.100.199.0/24", false);
+        agents.pass(Duration.ofSeconds(10));
+        second.powerOff();
+        createInCluster("back", "10.100.200.0/24", false);
+        agents.pass(Duration.ofSeconds(60));
+        second.restart();
+        agent = second;
+
+        assertTrue(succeed("create", named("back")).contains("10.100.200.0/24"));
+    }
+
+    @Test
+    void aNodeWithoutPeersUsesOnlyNetworksThatItHasLearned() throws IOException {
+        agent = agents.join("b", agent);
+        agents.network().connect((_, _) -> false);
+        fail("create", named("db"), "does not know yet");
+        succeed("create", NETWORK);
+
+        agents.network().connect((_, _) -> true);
+        agents.pass(Duration.ofSeconds(60));
+        succeed("create", named("db"));
+
+        agents.network().connect((_, _) -> false);
+        agent.powerOff();
+        agent.restart();
+        succeed("create", named("db"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    "options":{"allow":"web"}                | "allow"
+                    "options":{"subnets":"10.100.200.0/24"}  | "subnets"
+                    "options":{"isolate":"true"}             | "isolate"
+                    "options":{"no_default_route":"true"}    | "no_default_route"
+                    "labels":{"warren.allow":"web"}          | --opt warren.allow
+                    "labels":{"waren_allow":"web"}           | waren_allow
+                    "routes":[{"destination":"10.0.0.0/8"}]  | --route
+                    "subnets":[{"subnet":"10.100.200.0/24","lease_range":{"start_ip":"10.100.200.8"}}] | --ip-range
+                    """)
+    void refusesWhatItWouldNotEnforce(String field, String words) {
+        fail("create", with(NETWORK, field), words);
+        fail("setup", container(with(NETWORK, field), "null"), words);
+        succeed("teardown", container(with(NETWORK, field), "null"));
+    }
+
+    @Test
+    void refusesUnknownOptionsOfAContainerButNotOtherProgramsLabels() {
+        String plain =
+                container(
+                        succeed(
+                                "create",
+                                with(
+                                        NETWORK,
+                                        "\"labels\":{\"io.podman.compose.project\":\"warren\"}")),
+                        "null");
+        for (String key : List.of("allow", "subnet", "warren_allow")) {
+            fail(
+                    "setup",
+                    plain.replace(
+                            "\"aliases\"", "\"options\":{\"" + key + "\":\"web\"},\"aliases\""),
+                    key);
+        }
+        assertEquals(List.of(), containers());
     }
 
     @Test

@@ -12,7 +12,6 @@ import java.util.List;
 import warren.control.AddressReport;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
-import warren.control.CniSetup;
 import warren.control.ContainerRule;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
@@ -220,10 +219,10 @@ public final class Routes {
             post("/v1/docker/enable", NONE, outcome(DockerNetwork.class), CHANGE_TIMEOUT);
     public static final Route<Empty, Outcome<DockerNetwork>> DISABLE_DOCKER =
             post("/v1/docker/disable", NONE, outcome(DockerNetwork.class), CHANGE_TIMEOUT);
-    public static final Route<Empty, Outcome<CniSetup>> ENABLE_CNI =
-            post("/v1/cni/enable", NONE, outcome(CniSetup.class), CHANGE_TIMEOUT);
-    public static final Route<Empty, Outcome<CniSetup>> DISABLE_CNI =
-            post("/v1/cni/disable", NONE, outcome(CniSetup.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, Outcome<CniDetail>> ENABLE_CNI =
+            post("/v1/cni/enable", NONE, outcome(CniDetail.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, Outcome<CniDetail>> DISABLE_CNI =
+            post("/v1/cni/disable", NONE, outcome(CniDetail.class), CHANGE_TIMEOUT);
 
     public static final Route<Empty, NetworkReport> NETWORKS =
             get("/v1/networks", object(NetworkReport.class), QUICK);
