@@ -174,7 +174,7 @@ reaches_by_name() { ip netns exec remote busybox nslookup -type=a web. 169.254.1
 use_cni() {
     warren cni enable
     nerdctl_finds_bridge
-    ls -L /etc/cni/net.d/10-warren.conflist {/opt/cni/bin,/usr/lib/cni,/usr/local/libexec/netavark}/warren
+    ls -L /etc/cni/net.d/*-warren.conflist {/opt/cni/bin,/usr/lib/cni,/usr/local/libexec/netavark}/warren
     systemd-run --quiet --unit=task --service-type=exec -p PrivateNetwork=yes -p User=nobody sleep 9999
     local netns
     netns=/proc/$(systemctl show -P MainPID task)/ns/net
@@ -270,7 +270,7 @@ remove_package() {
     dpkg --remove warren
     check_kernel_is_clean
     in_web nft list tables | not has warren
-    [[ ! -e /etc/cni/net.d/10-warren.conflist ]]
+    [[ ! -e /etc/cni/net.d/zz-warren.conflist ]]
     nerdctl_finds_bridge
 }
 
@@ -290,7 +290,7 @@ reinstall_package() {
     sed -i '/^tunnel/d' /etc/warren/agent.conf
     dpkg -i warren.deb
     systemctl is-enabled warren
-    [[ -e /etc/cni/net.d/10-warren.conflist ]]
+    [[ -e /etc/cni/net.d/zz-warren.conflist ]]
     start_peer
     docker restart web
     check_container
