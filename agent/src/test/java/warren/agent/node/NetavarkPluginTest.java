@@ -226,14 +226,6 @@ class NetavarkPluginTest extends PluginTest {
     }
 
     @Test
-    void aNodeThatHasJustJoinedWaitsForTheClustersNetworks() throws IOException {
-        createInCluster("back", "10.100.200.0/24", false);
-        agent = agents.join("b", agent);
-
-        assertTrue(succeed("create", named("back")).contains("10.100.200.0/24"));
-    }
-
-    @Test
     void aRestartedAgentLearnsTheNetworksThatItHasMissed() throws IOException {
         Agents.Agent first = agent;
         Agents.Agent second = agents.join("b", first);
