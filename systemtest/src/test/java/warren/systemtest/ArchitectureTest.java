@@ -94,7 +94,7 @@ final class ArchitectureTest {
             agent.diagnostics.why may use firewall problem config dns kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
             agent.attach may use api problem kernel container host member map feature access reconcile
             agent.diagnostics.doctor may use problem config kernel firewall device host member join map feature names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
-            agent.cni may use api problem kernel store container tunnel feature names reconcile attach
+            agent.cni may use api problem kernel store container tunnel member feature names reconcile attach
             agent.share may use container replica
             agent.discovery may use replica api problem setting store config container host member map feature names share
             agent.docker may use dns replica share setting api problem kernel store firewall container host member map feature reconcile attach config
