@@ -28,6 +28,8 @@ module warren.linux {
             warren.agent;
     exports warren.linux.privilege to
             warren.tunnel;
+    exports warren.linux.ruleset to
+            warren.agent;
     exports warren.linux.sockdiag to
             warren.agent;
     exports warren.linux.tc to
