@@ -220,6 +220,33 @@ final class FastPathTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"iptables-nft", "iptables-legacy"})
+    @Order(3)
+    void aDropRuleInTheRawTableApplies(String iptables) {
+        String rule = " PREROUTING -p tcp --dport 80 -j DROP";
+        String chain = (iptables.endsWith("nft") ? "ip" : iptables) + " raw PREROUTING";
+        a.machine().sh(iptables + " -t raw -I" + rule);
+        try {
+            a.await(
+                    "the fast path yields",
+                    agent ->
+                            agent.fastPath()
+                                    .summary()
+                                    .equals(
+                                            "inactive: it would bypass the prerouting rules in "
+                                                    + chain));
+            assertEquals(
+                    28,
+                    a.inContainer("ca", "curl", "-m", "1", "--noproxy", "*", CZ).exit(),
+                    "timed out");
+        } finally {
+            a.machine().sh(iptables + " -t raw -D" + rule);
+        }
+        awaitFastPath(a, 2);
+        assertFastDownloads(a, "cz", CZ);
+    }
+
     /// As when the host's firewall is restarted. Only the entry that conntrack had before tells the
     /// rules that the server's next packet is a reply.
     @Test

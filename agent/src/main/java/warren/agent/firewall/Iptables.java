@@ -48,11 +48,8 @@ record Iptables(String program) {
     /// Containers may query this node's resolver. [SpoofingRules] drops queries from elsewhere.
     private static final List<String> DNS_RULES = dnsRules(ContainerDnsRules.DNS_PORT);
 
-    /// Lists a namespace's legacy tables, one per line. These files come from the modules
-    /// `ip_tables` and `ip6_tables`.
-    private static final Path LEGACY = Path.of("/proc/thread-self/net/ip_tables_names");
-
-    private static final Path LEGACY_IPV6 = Path.of("/proc/thread-self/net/ip6_tables_names");
+    static final Iptables LEGACY = new Iptables("iptables-legacy");
+    static final Iptables LEGACY_IPV6 = new Iptables("ip6tables-legacy");
 
     /// The rules that admit queries to a port of this node's resolver.
     static List<String> dnsRules(int port) {
@@ -100,22 +97,29 @@ record Iptables(String program) {
 
     static List<Iptables> legacy() throws IOException {
         List<Iptables> all = new ArrayList<>();
-        if (tableNames(LEGACY).contains("filter")) {
-            all.add(new Iptables("iptables-legacy"));
-        }
-        if (tableNames(LEGACY_IPV6).contains("filter")) {
-            all.add(new Iptables("ip6tables-legacy"));
+        for (Iptables each : List.of(LEGACY, LEGACY_IPV6)) {
+            if (each.legacyTables().contains("filter")) {
+                all.add(each);
+            }
         }
         return all;
     }
 
     /// Whether any legacy table exists, such as `mangle`.
     static boolean hasLegacyTables() throws IOException {
-        return !tableNames(LEGACY).isEmpty() || !tableNames(LEGACY_IPV6).isEmpty();
+        return !LEGACY.legacyTables().isEmpty() || !LEGACY_IPV6.legacyTables().isEmpty();
     }
 
-    private static List<String> tableNames(Path file) throws IOException {
+    /// The names of this family's legacy tables. The file comes from the module `ip_tables` or
+    /// `ip6_tables`.
+    List<String> legacyTables() throws IOException {
+        Path file = Path.of("/proc/thread-self/net/" + family() + "_tables_names");
         return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+
+    /// The rules of any table, as `iptables -S` prints them.
+    String listTable(String table) throws IOException {
+        return Tool.run("", executable(), "-w", "-t", table, "-S");
     }
 
     /// The rules that belong in the hook's Warren chain.

@@ -18,11 +18,10 @@ public final class Netfilter implements PacketFilter {
     private final DropMonitor monitor = new DropMonitor();
     private List<String> nodeRules = List.of();
     private final InheritedFlows inherited = new InheritedFlows();
+    private final BypassedChains bypassed = new BypassedChains();
 
-    /// As of a generation of nftables; null if they are unknown.
-    private @Nullable List<String> forwardChains;
-
-    private int forwardChainsGeneration;
+    /// The ruleset of the last [#applyRuleset].
+    private @Nullable NftRuleset ruleset;
 
     /// @param runDirectory for state that, like the kernel's, lasts until a reboot
     public Netfilter(Path runDirectory) {
@@ -46,8 +45,13 @@ public final class Netfilter implements PacketFilter {
 
     @Override
     public void applyRuleset(NftRuleset wanted) throws IOException {
+        ruleset = wanted;
+        if (!table.isIntact()) { // even if loading fails
+            bypassed.invalidate();
+        }
         if (table.set(wanted)) {
             firewall.invalidate();
+            bypassed.invalidate();
         }
         monitor.watch(wanted, table.generation(), table.countingSince());
         nodeRules = new ArrayList<>(HostFirewall.nodeRules(wanted.nodes()));
@@ -70,19 +74,16 @@ public final class Netfilter implements PacketFilter {
     @Override
     public boolean pollChanges() {
         monitor.sampleIfDue(System.nanoTime());
-        return table.pollLegacyFilters() || !firewall.isInstalledInLegacy();
+        boolean bypassedChanged = bypassed.pollLegacy();
+        return table.pollLegacyFilters() || !firewall.isInstalledInLegacy() || bypassedChanged;
     }
 
     @Override
-    public List<String> forwardChains() throws IOException {
-        if (!firewall.isOpen()) {
-            return List.of("iptables FORWARD");
+    public List<BypassedChain> bypassedChains(List<VxlanLink> links) throws IOException {
+        if (ruleset == null || !firewall.isOpen()) {
+            return List.of(new BypassedChain("forward", "iptables FORWARD"));
         }
-        if (forwardChains == null || forwardChainsGeneration != table.generation()) {
-            forwardChains = ForwardChains.find();
-            forwardChainsGeneration = table.generation();
-        }
-        return forwardChains;
+        return bypassed.find(BypassedTraffic.all(ruleset, links));
     }
 
     @Override

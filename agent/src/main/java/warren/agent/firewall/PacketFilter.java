@@ -40,14 +40,15 @@ public interface PacketFilter extends AutoCloseable {
     void open(List<String> rules) throws IOException;
 
     /// Looks for changes in legacy iptables, which announces none: the rules of [#open] are gone,
-    /// or a new table has appeared.
+    /// a new table has appeared, or the [#bypassedChains] have changed.
     ///
     /// @return whether [#applyRuleset] and [#open] must run again
     boolean pollChanges();
 
-    /// Names the host's own forward chains whose rules apply to traffic between containers. Call it
-    /// after [#open].
-    List<String> forwardChains() throws IOException;
+    /// The chains of other programs that the fast path must not bypass. Call it after [#open].
+    ///
+    /// @param links those on which the fast path may carry VXLAN packets
+    List<BypassedChain> bypassedChains(List<VxlanLink> links) throws IOException;
 
     /// Reports required traffic that this host's packet filters drop. Called on any thread.
     List<Diagnosis> drops();

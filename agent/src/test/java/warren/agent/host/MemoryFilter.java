@@ -7,9 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.firewall.BypassedChain;
 import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
+import warren.agent.firewall.VxlanLink;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.VxlanDevice;
 import warren.control.api.Diagnosis;
@@ -30,7 +32,7 @@ public final class MemoryFilter implements PacketFilter {
     private boolean openingRefused;
     private int polls;
     private Runnable onLoad = () -> {};
-    private List<String> chains = List.of();
+    private List<BypassedChain> chains = List.of();
 
     MemoryFilter(Kernel kernel) {
         this.kernel = kernel;
@@ -49,7 +51,7 @@ public final class MemoryFilter implements PacketFilter {
 
     /// Simulates another program that adds a forward chain.
     public void addForwardChain(String name) {
-        chains = List.of(name);
+        chains = List.of(new BypassedChain("forward", name));
         certain = false;
     }
 
@@ -141,7 +143,7 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
-    public List<String> forwardChains() {
+    public List<BypassedChain> bypassedChains(List<VxlanLink> links) {
         return chains;
     }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.FastPathMode;
@@ -59,6 +60,49 @@ class FastPathStepTest {
             node.pass();
             assertFast(true);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+    ip rule add to 10.100.8.2 prohibit priority 100 | the IPv4 routing rule with priority 100
+    ip rule add to 10.100.0.0/16 blackhole priority 100 | the IPv4 routing rule with priority 100
+    ip rule add to 10.100.8.0/24 lookup 7 priority 100 | the IPv4 routing rule with priority 100
+    ip route add blackhole 10.100.8.2 | the route that blocks 10.100.8.2/32
+    iptables-nft -A INPUT -p udp --sport 0:1023 -j DROP | the input rules in ip filter INPUT
+    """)
+    void yieldsToRoutingAndToRulesForVxlan(String command, String obstacle) throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.sh(command);
+        node.pass();
+        assertEquals("inactive: it would bypass " + obstacle, node.fastPath.status().summary());
+
+        node.sh(command.replace(" add ", " delete ").replace(" -A ", " -D "));
+        node.pass();
+        assertFast(true);
+    }
+
+    /// The first two rules are Tailscale's, and the next two are wg-quick's.
+    @Test
+    void routingRulesThatContainerTrafficNeverReachesLeaveItOn() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        node.sh(
+                """
+                for family in -4 -6; do
+                    ip $family rule add fwmark 0x80000/0xff0000 unreachable priority 5250
+                    ip $family rule add lookup 52 priority 5270
+                    ip $family rule add not fwmark 51820 lookup 51820
+                    ip $family rule add lookup main suppress_prefixlength 0
+                done
+                ip rule add to 198.51.100.0/24 prohibit priority 10
+                ip rule add to 10.100.8.2 blackhole priority 20 protocol 119 fwmark 7
+                ip rule add to 10.100.8.2 prohibit priority 40000
+                ip route add blackhole 10.0.0.0/8
+                """);
+        node.pass();
+        assertFast(true);
     }
 
     /// A link drops what it sends while a qdisc is added or deleted.

@@ -74,6 +74,7 @@ public final class FastPathStep implements Feature {
     private final ClusterDescriptor cluster;
     private final TrackedConnections connections;
     private final ConntrackHandover conntrack;
+    private final FastPathVeto vetoes;
 
     private volatile @Nullable Loaded loaded;
     private volatile FastPathStatus status;
@@ -88,14 +89,18 @@ public final class FastPathStep implements Feature {
 
     private @Nullable Failure failure;
 
+    /// The filter of the last [#checkRules].
+    private @Nullable PacketFilter checked;
+
     public FastPathStep(Host host, Kernel kernel, ClusterDescriptor cluster, FastPathMode mode) {
         this.host = host;
         this.kernel = kernel;
         this.cluster = cluster;
         this.mode = mode;
-        this.connections =
-                new TrackedConnections(
-                        List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id())));
+        List<IpPrefix> overlay =
+                List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id()));
+        this.connections = new TrackedConnections(overlay);
+        this.vetoes = new FastPathVeto(mode, kernel, overlay);
         this.conntrack = new ConntrackHandover(connections);
         this.status = inactive("the agent is starting");
     }
@@ -162,7 +167,8 @@ public final class FastPathStep implements Feature {
 
     /// Turns the fast path off at once if the host's packet filters need to see container traffic.
     public void checkRules(PacketFilter filter) {
-        String veto = FastPathVeto.find(mode, filter);
+        checked = filter;
+        String veto = vetoes.find(filter);
         limits = limits.withFilter(veto, filter);
         if (veto != null) {
             withdraw(veto);
@@ -234,6 +240,10 @@ public final class FastPathStep implements Feature {
 
     /// Puts all eligible containers and peers on the fast path.
     public void apply(NetworkMap map, Snapshot snapshot, int tunnel) {
+        vetoes.readHost(map.local().trusted(), snapshot);
+        if (checked != null) { // this pass may have changed the links and the routing rules
+            checkRules(checked);
+        }
         appliedLimits = limits;
         String veto = limits.veto();
         if (veto != null) {
