@@ -103,6 +103,23 @@ final class DockerHostTest {
         docker.docker("exec", "web", "/usr/bin/ping", "-c1", "-W2", "10.9.0.9").orFail();
     }
 
+    @Test
+    void dockersRulesInTheRawTableLeaveTheFastPathOn() {
+        docker.run("raw", List.of("--publish=127.0.0.1:8081:80"), "/usr/bin/iperf3", "-s");
+        try {
+            String rules = a.machine().sh("iptables -t raw -S");
+            assertTrue(rules.contains("-j DROP"), rules);
+            // The agent must have read Docker's rules by the time it has noticed the later ones.
+            String own = " PREROUTING -p tcp --dport 9 -j DROP";
+            a.machine().sh("iptables -t raw -A" + own);
+            a.await("the fast path yields", agent -> !agent.fastPath().active());
+            a.machine().sh("iptables -t raw -D" + own);
+            a.await("the fast path is on", agent -> agent.fastPath().active());
+        } finally {
+            docker.docker("rm", "--force", "raw").orFail();
+        }
+    }
+
     private static boolean connects(Machine from, String address, int port) {
         return from.run(connecting(address, port)).exit() == 0;
     }

@@ -201,6 +201,7 @@ final class FirewallProductsTest {
             node.await("it uses VXLAN", agent -> agent.peers().getFirst().path().equals("vxlan"));
         }
         assertGuarantees();
+        assertEquals(setting.equals("auto"), a.ask(agent -> agent.fastPath()).active());
     }
 
     private void assertGuarantees() {
