@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /// The setting `fast-path`.
 public enum FastPathMode {
-    /// Unless the host has forward rules that apply to containers.
+    /// Unless the host has firewall or routing rules that may stop traffic between containers.
     AUTO,
     /// Even then.
     ON,
