@@ -39,7 +39,7 @@ interface DockerApi {
     /// @return the response, with only the fields that [DockerFields] selects
     Response request(String method, String path, String body) throws IOException;
 
-    /// Inspects a shared container.
+    /// Inspects a shared container. Its description stays empty without [ShareConsent].
     DescriptionState describe(String id, ShareLabel share) throws IOException;
 
     default Response get(String path) throws IOException {

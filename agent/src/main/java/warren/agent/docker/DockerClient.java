@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +37,7 @@ final class DockerClient implements DockerApi {
     private final @Nullable Path configured;
     private final String dockerHost;
     private final InstantSource clock;
+    private final ShareConsent consent = new ShareConsent(this::inspect);
 
     /// @param configured the `docker-socket` setting, which takes precedence
     /// @param dockerHost the value of `DOCKER_HOST`
@@ -83,11 +86,25 @@ final class DockerClient implements DockerApi {
 
     @Override
     public DescriptionState describe(String id, ShareLabel share) throws IOException {
+        ShareConsent.Result result = consent.check(id, share);
+        if (result != ShareConsent.Result.GIVEN) {
+            return DescriptionState.withoutConsent(result);
+        }
         return exchange(
                 "GET",
                 "/containers/" + id + "/json",
                 "",
                 response -> DescriptionReader.read(successful(response), share));
+    }
+
+    private @Nullable Map<String, String> inspect(String path, Set<String> pointers)
+            throws IOException {
+        ResponseReader<Optional<Map<String, String>>> reader =
+                response ->
+                        response.status() == 404
+                                ? Optional.empty()
+                                : Optional.of(ShareConsent.strings(successful(response), pointers));
+        return exchange("GET", path, "", reader).orElse(null);
     }
 
     private static InputStream successful(UnixHttp.Response response) throws IOException {

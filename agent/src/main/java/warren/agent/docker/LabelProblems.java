@@ -2,6 +2,7 @@
 package warren.agent.docker;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
@@ -17,6 +18,9 @@ import warren.control.text.UserText;
 final class LabelProblems {
     private static final int NAMES_SHOWN = 3;
 
+    /// A value of `warren.share` that is safe to paste into a shell, although an image chose it.
+    private static final Pattern PLAIN_VALUE = Pattern.compile("[\\w.,/=-]{1,200}");
+
     private LabelProblems() {}
 
     /// @param attached whether the container has an address on a Warren network
@@ -27,7 +31,10 @@ final class LabelProblems {
         if (!container.labels().isShared()) {
             return unknown;
         }
-        Diagnosis sharing = attached ? descriptionProblem(container) : unattached(running, node);
+        Diagnosis sharing = consentProblem(container);
+        if (sharing == null) {
+            sharing = attached ? descriptionProblem(container, node) : unattached(running, node);
+        }
         return Stream.concat(unknown, Stream.ofNullable(sharing));
     }
 
@@ -79,8 +86,44 @@ final class LabelProblems {
                         "docker network connect NETWORK " + owner);
     }
 
-    private static @Nullable Diagnosis descriptionProblem(DockerContainer container) {
+    private static @Nullable Diagnosis consentProblem(DockerContainer container) {
+        String name = container.name();
+        Diagnosis problem =
+                ProblemCode.SHARE_UNCONFIRMED.of("container " + name + " is not shared");
+        String confirmed = container.labels().share().confirmed().text();
+        return switch (container.description().consent()) {
+            case GIVEN -> null;
+            case SAME_AS_IMAGE ->
+                    problem.because(
+                                    "its label warren.share has the same value as in its image, and an image may not share itself")
+                            .fix(
+                                    "to share it, recreate %s with the label `warren.share=%s`"
+                                            .formatted(
+                                                    name,
+                                                    PLAIN_VALUE.matcher(confirmed).matches()
+                                                            ? confirmed
+                                                            : "PREFIX,confirmed"))
+                            .fix(
+                                    "otherwise, recreate %s with the label `warren.share=off`"
+                                            .formatted(name));
+            case IMAGE_MISSING ->
+                    problem.because(
+                                    "Docker cannot inspect its image, so the label warren.share may come from that image")
+                            .fix("pull or build the image again, and recreate " + name);
+        };
+    }
+
+    private static @Nullable Diagnosis descriptionProblem(DockerContainer container, String node) {
         String subject = "container " + container.name();
+        if (!container.description().isRead()) {
+            return ProblemCode.SHARE_UNCONFIRMED
+                    .of(subject + " is not shared")
+                    .because(
+                            "Docker's inspection of the container or its image has failed, and the agent keeps trying")
+                    .fix(
+                            "read Docker's error in the agent's log on " + node,
+                            "journalctl -u warren");
+        }
         if (container.description().isTooLarge()) {
             return ProblemCode.SHARE_TOO_LARGE
                     .of(subject + " is not shared")

@@ -131,6 +131,7 @@ public enum ProblemCode {
     SHARE_IGNORED(Impact.OTHER),
     SHARE_INCOMPLETE(Impact.OTHER),
     SHARE_TOO_LARGE(Impact.OTHER),
+    SHARE_UNCONFIRMED(Impact.OTHER),
     UNKNOWN_LABEL(Impact.ADVISORY),
     UNKNOWN_NETWORK(Impact.OTHER),
 

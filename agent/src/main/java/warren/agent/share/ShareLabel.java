@@ -30,6 +30,13 @@ public record ShareLabel(String text) {
                 : UserText.list(text).stream().filter(it -> !it.isEmpty()).toList();
     }
 
+    /// A label with the same prefixes and one more, which selects nothing in practice. A user sets
+    /// it to confirm an image's label. An image that contains the result needs a longer value
+    /// again.
+    public ShareLabel confirmed() {
+        return new ShareLabel(String.join(",", prefixes()) + ",confirmed");
+    }
+
     /// Tests the name of a label, or a variable as `NAME=VALUE`.
     public Predicate<String> matcher() {
         List<String> prefixes = prefixes();

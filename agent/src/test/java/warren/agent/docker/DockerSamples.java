@@ -60,6 +60,11 @@ public final class DockerSamples {
         Stream.of(
                         container("web", "warren", "warren.shared"),
                         shared.with(DescriptionState.read(null)),
+                        shared,
+                        shared.with(
+                                DescriptionState.withoutConsent(ShareConsent.Result.SAME_AS_IMAGE)),
+                        shared.with(
+                                DescriptionState.withoutConsent(ShareConsent.Result.IMAGE_MISSING)),
                         shared.with(
                                 new DescriptionState(
                                         true,

@@ -194,7 +194,9 @@ class SharedInventoryTest {
         start(APP, "", SHARED);
         assertEquals(Set.of(KEY), inventory.names(Set.of(KEY), shares()).keySet());
         assertEquals(List.of(), sharedIds());
-        assertEquals(List.of(), shares().problems("a"));
+        assertEquals(
+                List.of("share-unconfirmed"),
+                shares().problems("a").stream().map(Diagnosis::code).toList());
         assertTrue(inventory.hasFailed(), "schedules the retry");
         docker.describeFails = false;
         inventory.resync(Set.of(APP));
