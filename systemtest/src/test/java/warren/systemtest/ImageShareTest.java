@@ -3,6 +3,7 @@ package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -24,12 +25,15 @@ final class ImageShareTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void onlyTheUsersLabelShares(boolean containerdStore) {
+        assumeFalse(containerdStore && "20.10".equals(System.getProperty("warren.docker")));
         try (Lan lan = new Lan()) {
             WarrenNode node = Dist.node(lan, "a", 1);
             Docker docker = new Docker(node.machine());
-            docker.start(
-                    "--feature=containerd-snapshotter=" + containerdStore,
-                    "--storage-driver=" + (containerdStore ? "native" : "vfs"));
+            if (containerdStore) {
+                docker.start("--feature=containerd-snapshotter=true", "--storage-driver=native");
+            } else {
+                docker.start();
+            }
             node.init();
             node.warren("docker", "enable").orFail();
             node.configure("discovery = warren");
