@@ -121,6 +121,8 @@ public enum ProblemCode {
     ADDRESS_QUARANTINED(Impact.OTHER),
     RULE_IGNORED(Impact.OTHER),
     RULE_INCOMPLETE(Impact.OTHER),
+    RULE_INVALID(Impact.OTHER),
+    RULE_UNKNOWN(Impact.OTHER),
 
     // Service discovery
     DISCOVERY_FAILED(Impact.OTHER),
