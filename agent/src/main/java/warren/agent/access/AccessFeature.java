@@ -4,6 +4,7 @@ package warren.agent.access;
 import java.util.List;
 import java.util.Map;
 import warren.agent.container.Container;
+import warren.agent.container.PendingRule;
 import warren.agent.feature.Check;
 import warren.agent.feature.Feature;
 import warren.agent.feature.Registry;
@@ -11,6 +12,7 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.map.LiveMap;
 import warren.agent.metrics.Metric;
 import warren.agent.metrics.Scrape;
+import warren.control.api.Diagnosis;
 
 /// Reports on this node's access rules. Thread-safe.
 public record AccessFeature(LiveMap map, PacketFilter filter, GrantExchange grants)
@@ -25,12 +27,23 @@ public record AccessFeature(LiveMap map, PacketFilter filter, GrantExchange gran
     @Override
     public void register(Registry registry) {
         registry.addFindings(Check.CONTAINERS, grants::problems);
+        registry.addFindings(Check.CONTAINERS, this::lostRules);
         registry.addMetrics(this::addRefused);
+    }
+
+    /// The Docker integration reports its own containers, whose rules it can find again.
+    private List<Diagnosis> lostRules() {
+        return map.get().local().containers().stream()
+                .filter(it -> it.rulePending() && it.namespace() != null)
+                .map(PendingRule::describe)
+                .toList();
     }
 
     private void addRefused(Scrape scrape) {
         List<Container> all =
-                map.get().local().containers().stream().filter(it -> it.rule() != null).toList();
+                map.get().local().containers().stream()
+                        .filter(it -> it.rule() != null && !it.rulePending())
+                        .toList();
         Map<String, Long> refused =
                 filter.refused(all.stream().map(Container::hostInterface).toList());
         for (Container container : all) {

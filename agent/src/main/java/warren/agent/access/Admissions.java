@@ -45,9 +45,14 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
                         .sorted()
                         .collect(Collectors.groupingBy(it -> Client.of(it, overlay)));
         List<AccessFilters.Target> targets = new ArrayList<>();
+        List<AccessFilters.Target> pending = new ArrayList<>();
         for (Container container : map.local().containers()) {
             AccessRule rule = container.rule();
-            if (rule != null) {
+            if (container.rulePending()) {
+                pending.add(
+                        new AccessFilters.Target(
+                                container.hostInterface(), container.address(), List.of()));
+            } else if (rule != null) {
                 List<AccessFilters.Permit> permits = new ArrayList<>();
                 for (AccessRule.Entry entry : rule.entries()) {
                     List<IpAddress> sources =
@@ -65,7 +70,7 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
         }
         List<IpAddress> here =
                 local.stream().map(NamedAddress::address).distinct().sorted().toList();
-        return new Admissions(new AccessFilters(targets, here, quarantined), held);
+        return new Admissions(new AccessFilters(targets, here, quarantined, pending), held);
     }
 
     private static AccessFilters.Permit permit(@Nullable List<IpAddress> sources, Ports ports) {

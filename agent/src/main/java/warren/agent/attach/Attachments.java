@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.access.AccessControl;
 import warren.agent.container.AccessRule;
@@ -303,12 +302,6 @@ public final class Attachments implements AddressPool, Feature {
         return map.get().local().containers();
     }
 
-    /// The keys that have a link. Before the first pass, these are the keys that had a link in the
-    /// last boot.
-    public Set<String> linked() {
-        return all().stream().map(Container::name).collect(Collectors.toUnmodifiableSet());
-    }
-
     /// Moves an address to its final key, and sets the access rule for [#handOver].
     public void assign(String key, String next, @Nullable AccessRule rule) throws IOException {
         run(
@@ -319,11 +312,35 @@ public final class Attachments implements AddressPool, Feature {
     }
 
     /// Creates a link for a reserved address. The container's end waits on the host for the engine,
-    /// which finds that end by [Container#interfaceName].
+    /// which finds that end by [Container#interfaceName]. Without a rule from [#assign], the
+    /// container accepts no connection until [#settleRules].
     ///
     /// @param netns where the container's namespace is, or will be
     public Container handOver(String key, Path netns) throws IOException {
         return connect(() -> containers.handOver(key, netns, map.get().mtu()));
+    }
+
+    /// Enforces the rules that an engine has revealed for running containers. Call it before
+    /// [#setNames], so that a client that resolves a name finds the final rule in force. Waits for
+    /// the reconcile loop only if a container changes.
+    ///
+    /// @param found see [Containers#settleRules]
+    public void settleRules(Map<String, Optional<AccessRule>> found) throws IOException {
+        boolean due =
+                all().stream()
+                        .anyMatch(
+                                it -> {
+                                    Optional<AccessRule> rule = found.get(it.name());
+                                    return rule != null && it.accepts(rule.orElse(null));
+                                });
+        if (due) {
+            run(
+                    () -> {
+                        if (containers.settleRules(found)) {
+                            reconciler.rulesChanged();
+                        }
+                    });
+        }
     }
 
     /// Replaces the DNS names of the containers with these keys. The new names resolve before they
@@ -454,7 +471,12 @@ public final class Attachments implements AddressPool, Feature {
             throws IOException {
         return connect(
                 () -> {
-                    containers.setRule(name, rule);
+                    try {
+                        containers.setRule(name, rule);
+                    } catch (IOException e) {
+                        containers.release(name);
+                        throw e;
+                    }
                     return containers.attach(name, names, netns, ifname, address, map.get().mtu());
                 });
     }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import warren.control.text.Spelling;
 import warren.control.text.UserText;
 
 /// The clients that may connect to a container. Immutable.
@@ -16,6 +17,9 @@ import warren.control.text.UserText;
 public record AccessRule(List<Entry> entries) {
     /// The option that holds a rule, in every engine.
     public static final String OPTION = "warren.allow";
+
+    /// The rule `none`.
+    public static final AccessRule CLOSED = new AccessRule(List.of());
 
     private static final int MAX_ENTRIES = 64;
 
@@ -26,6 +30,9 @@ public record AccessRule(List<Entry> entries) {
     private static final String ANYONE = "*";
     private static final Pattern NAME =
             Pattern.compile("(?!.*[.]([.]|$))[a-z0-9_][a-z0-9_.-]{0,252}");
+
+    private static final Pattern WARREN_KEY =
+            Pattern.compile("(?is)\\W*(warren[.].*|.*war+[ae]n.?al+ow.*)");
 
     /// Twelve digits may be a container's short ID.
     private static final Pattern NUMERIC = Pattern.compile("(?![0-9]{12}$)[0-9.-]+");
@@ -101,10 +108,8 @@ public record AccessRule(List<Entry> entries) {
     /// ignoring a misspelt one would leave the container open
     public static @Nullable AccessRule fromOptions(JsonNode options) {
         for (String key : options.propertyNames()) {
-            if (!key.equals(OPTION)
-                    && UserText.clean(key).matches("(?is)\\W*(warren[.].*|.*war+[ae]n.?al+ow.*)")) {
-                throw new IllegalArgumentException(
-                        "unknown option \"" + key + "\"; Warren's only option is " + OPTION);
+            if (!key.equals(OPTION) && isMeantForWarren(key)) {
+                throw unknownOption(key);
             }
         }
         if (!options.has(OPTION)) {
@@ -118,6 +123,18 @@ public record AccessRule(List<Entry> entries) {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(OPTION + ": " + e.getMessage(), e);
         }
+    }
+
+    /// Whether the key of an option or label starts with `warren.`, or is a misspelling of
+    /// [#OPTION].
+    public static boolean isMeantForWarren(String key) {
+        String clean = UserText.clean(key);
+        return WARREN_KEY.matcher(clean).matches() || Spelling.resembles(clean, OPTION);
+    }
+
+    public static IllegalArgumentException unknownOption(String key) {
+        return new IllegalArgumentException(
+                "unknown option \"" + key + "\"; Warren's only option is " + OPTION);
     }
 
     /// The normal form, which [#parse] reads.

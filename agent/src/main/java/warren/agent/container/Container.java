@@ -25,6 +25,8 @@ import warren.net.IpAddress;
 /// @param address its IPv4 address; the IPv6 one is derived from it
 /// @param interfaceName the initial name of its end of the pair
 /// @param rule null if its whole network may connect to it
+/// @param rulePending whether the agent does not know its rule, as for a Docker container that it
+///     has not inspected yet. `rule` is then [AccessRule#CLOSED]
 public record Container(
         String name,
         ContainerNames names,
@@ -32,7 +34,8 @@ public record Container(
         @Nullable NamespaceId namespace,
         IpAddress address,
         String interfaceName,
-        @Nullable AccessRule rule) {
+        @Nullable AccessRule rule,
+        boolean rulePending) {
     /// The default name of a container's interface.
     public static final String INTERFACE = "eth0";
 
@@ -56,6 +59,17 @@ public record Container(
             IpAddress address,
             String interfaceName) {
         this(name, names, netns, namespace, address, interfaceName, null);
+    }
+
+    public Container(
+            String name,
+            ContainerNames names,
+            Path netns,
+            @Nullable NamespaceId namespace,
+            IpAddress address,
+            String interfaceName,
+            @Nullable AccessRule rule) {
+        this(name, names, netns, namespace, address, interfaceName, rule, false);
     }
 
     public String title() {
@@ -114,6 +128,14 @@ public record Container(
         return namespace == null && title().equals(name);
     }
 
+    /// Whether a rule that the engine has revealed changes this container. A known rule is final,
+    /// so that incomplete information never lifts it.
+    ///
+    /// @param found null if the engine knows no rule
+    public boolean accepts(@Nullable AccessRule found) {
+        return rulePending || (rule == null && found != null);
+    }
+
     /// Whether a user may choose this name. Engines use names outside this set, so that users
     /// cannot take them.
     public static boolean isName(String text) {
@@ -138,7 +160,13 @@ public record Container(
     }
 
     Container withNames(ContainerNames next) {
-        return new Container(name, next, netns, namespace, address, interfaceName, rule);
+        return new Container(
+                name, next, netns, namespace, address, interfaceName, rule, rulePending);
+    }
+
+    Container withPendingRule() {
+        return new Container(
+                name, names, netns, namespace, address, interfaceName, AccessRule.CLOSED, true);
     }
 
     Container withRule(@Nullable AccessRule next) {

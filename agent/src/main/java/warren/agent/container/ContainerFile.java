@@ -19,8 +19,8 @@ import warren.control.MalformedJsonException;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 
-/// `containers.json`: the attached containers, so that a restarted agent can adopt them. Confined
-/// to the reconcile loop.
+/// `containers.json`: the attached containers, so that a restarted agent can adopt them. Each entry
+/// repeats the container's rule, in case the [RuleFile] is lost. Confined to the reconcile loop.
 public record ContainerFile(StateDirectory directory) {
 
     public List<Container> load() throws IOException {
@@ -64,6 +64,12 @@ public record ContainerFile(StateDirectory directory) {
                             .put("address", container.address().toString())
                             .put("interface", container.interfaceName());
             write(container.names(), tree);
+            AccessRule rule = container.rule();
+            if (container.rulePending()) {
+                tree.put("rulePending", true);
+            } else if (rule != null) {
+                tree.put("allow", rule.toString());
+            }
             NamespaceId namespace = container.namespace();
             if (namespace != null) {
                 tree.put("device", namespace.device()).put("inode", namespace.inode());
@@ -151,6 +157,16 @@ public record ContainerFile(StateDirectory directory) {
     }
 
     private static Container container(JsonNode tree) {
+        Container container = withoutRule(tree);
+        if (tree.path("rulePending").booleanValue(false)) {
+            return container.withPendingRule();
+        }
+        return tree.has("allow")
+                ? container.withRule(AccessRule.parse(tree.path("allow").stringValue("")))
+                : container;
+    }
+
+    private static Container withoutRule(JsonNode tree) {
         String name = tree.required("name").stringValue();
         return new Container(
                 name,

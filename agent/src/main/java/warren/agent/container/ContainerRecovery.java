@@ -57,19 +57,52 @@ public final class ContainerRecovery {
         if (containers == null) {
             containers = recoverContainers(kernel.snapshot(), plan);
         }
+        if (areRulesLost()) {
+            containers = closeUnknown(containers);
+        }
         directory.mirror(
                 NodeFiles.CONTAINERS, ContainerFile.encode(containers), backup.directory());
-        backup.protect(
-                directory,
-                NodeFiles.RULES,
-                RuleFile::parse,
-                "restart the containers with access rules, which are open until then");
+        backup.protect(directory, NodeFiles.RULES, RuleFile::parse, "attach the containers again");
         if (plan == null && (hasClaims() || directory.read(NodeFiles.ADDRESSES) != null)) {
             plan = new AddressPlan(node.cluster().network(), node.identity().id(), random);
             plan.restoreClaims(node.own().content().claims());
             directory.write(NodeFiles.ADDRESSES, plan.toBytes()); // Containers adds the addresses
             logRebuilt(NodeFiles.ADDRESSES);
         }
+    }
+
+    /// Whether `rules.json` is damaged and has no usable copy. A missing file is normal.
+    private boolean areRulesLost() throws IOException {
+        byte[] file = directory.read(NodeFiles.RULES);
+        return file != null
+                && !isIntact(file)
+                && !isIntact(backup.directory().read(NodeFiles.RULES));
+    }
+
+    private static boolean isIntact(byte @Nullable [] rules) {
+        if (rules == null) {
+            return false;
+        }
+        try {
+            var _ = RuleFile.parse(rules);
+            return true;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    /// Closes each container whose entry has no rule, because an older version may have written the
+    /// entry. [Containers] then rebuilds `rules.json` from the entries.
+    private List<Container> closeUnknown(List<Container> containers) throws IOException {
+        List<Container> closed =
+                containers.stream()
+                        .map(it -> it.rule() == null ? it.withPendingRule() : it)
+                        .toList();
+        directory.write(NodeFiles.CONTAINERS, ContainerFile.encode(closed));
+        backup.directory().delete(NodeFiles.RULES);
+        directory.delete(NodeFiles.RULES);
+        logRebuilt(NodeFiles.RULES);
+        return closed;
     }
 
     /// False for a node that has only just been created.

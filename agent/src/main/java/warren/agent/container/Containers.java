@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -43,7 +44,9 @@ import warren.net.IpPrefix;
 /// loop, except for [#setNames], [#all] and [#unlinked].
 ///
 /// The order of writes protects addresses in a crash: an address is saved before a container gets
-/// it, and freed on disk only after the container has lost it.
+/// it, and freed on disk only after the container has lost it. Likewise, a rule is saved before its
+/// container, and deleted only after the container. [#flush] keeps that order even if an earlier
+/// write has failed.
 public final class Containers {
     private static final Logger LOG = System.getLogger(Containers.class.getName());
 
@@ -70,6 +73,10 @@ public final class Containers {
     private final Map<String, Long> reserved = new HashMap<>();
     private OptionalLong hostAddressDue = OptionalLong.empty();
 
+    // Whether the files may differ from memory.
+    private boolean containersUnsaved;
+    private boolean planUnsaved;
+
     public Containers(
             StateDirectory directory,
             Attacher attacher,
@@ -86,7 +93,11 @@ public final class Containers {
         this.cluster = cluster;
         this.network = network;
         this.plan = loadPlan(network, self, random);
-        file.load().forEach(it -> attached.put(it.name(), it.withRule(rules.get(it.name()))));
+        for (Container saved : file.load()) {
+            attached.put(saved.name(), rules.complete(saved));
+            // One of the two files lacks the rule. The first full pass adds it.
+            containersUnsaved |= !Objects.equals(saved.rule(), rules.get(saved.name()));
+        }
         matchPlanToContainers();
     }
 
@@ -105,15 +116,15 @@ public final class Containers {
     }
 
     /// Adds the addresses that a rebuilt or outdated plan lacks, and releases those whose container
-    /// was never attached because the agent stopped in between. An engine releases its own.
-    private void matchPlanToContainers() throws IOException {
+    /// was never attached because the agent stopped in between. An engine releases its own. The
+    /// first
+    /// full pass saves the result, so that the agent also starts with a full disk.
+    private void matchPlanToContainers() {
         boolean any = false;
         for (Container container : attached.values()) {
             any |= plan.adopt(container.name(), container.address());
         }
-        if (releaseUnattached(List.copyOf(plan.allocations().keySet())) || any) {
-            savePlan();
-        }
+        planUnsaved = releaseUnattached(List.copyOf(plan.allocations().keySet())) || any;
     }
 
     /// See [AddressPlan#avoid].
@@ -130,12 +141,36 @@ public final class Containers {
     /// address.
     public void setRule(String name, @Nullable AccessRule rule) throws IOException {
         Container present = attached.get(name);
+        if (present != null && present.namespace() == null && rule == null) {
+            return; // a repeated request of an engine whose rules come from [#settleRules]
+        }
         if (present != null && !Objects.equals(present.rule(), rule)) {
             throw attachedOtherwise(
                     present,
                     present.rule() == null ? "without an access rule" : "with another access rule");
         }
+        flush(); // an earlier container of this name must leave the disk before its rule does
         rules.set(name, rule);
+    }
+
+    /// Applies the rules that an engine has revealed for running containers, in memory. A container
+    /// that already has a rule keeps it. The next write or sweep saves the change, so that a full
+    /// disk delays no rule.
+    ///
+    /// @param found by name; empty for a container without a rule
+    /// @return whether any container has changed
+    public boolean settleRules(Map<String, Optional<AccessRule>> found) {
+        boolean changed = false;
+        for (Container container : all()) {
+            Optional<AccessRule> rule = found.get(container.name());
+            if (rule != null && container.accepts(rule.orElse(null))) {
+                attached.computeIfPresent(
+                        container.name(), (_, it) -> it.withRule(rule.orElse(null)));
+                changed = true;
+            }
+        }
+        containersUnsaved |= changed;
+        return changed;
     }
 
     public Collection<Container> all() {
@@ -291,12 +326,20 @@ public final class Containers {
     public AddressPlan.Allocation hold(
             String name, @Nullable IpPrefix wanted, Collection<Member> others, long nowNanos)
             throws IOException {
+        boolean held = plan.allocations().containsKey(name);
         AddressPlan.Allocation allocation =
                 wanted == null || wanted.isSingle()
                         ? plan.allocate(
                                 name, wanted == null ? null : wanted.address(), others, nowNanos)
                         : plan.allocateIn(wanted, name, others, nowNanos);
-        savePlan();
+        try {
+            savePlan();
+        } catch (IOException e) {
+            if (!held) { // the caller does not learn the address, so it would never release it
+                boolean _ = plan.release(name);
+            }
+            throw e;
+        }
         return allocation instanceof AddressPlan.Allocation.Refused(String message, String hint)
                 ? new AddressPlan.Allocation.Refused(titled(message), hint)
                 : allocation;
@@ -352,20 +395,26 @@ public final class Containers {
 
     /// Moves an engine's address to another name. Idempotent.
     public void rename(String name, String next) throws IOException {
-        if (plan.rename(name, next)) {
-            savePlan();
-        }
+        planUnsaved |= plan.rename(name, next);
+        flush();
     }
 
     /// Creates the link for an address that an engine holds, for the engine to move into the
-    /// container. Idempotent.
+    /// container. Without a rule from [#setRule], the container is closed until [#settleRules].
+    /// Idempotent.
     public Container handOver(String name, Path netns, int mtu) throws IOException {
         IpAddress address = plan.allocations().get(name);
         if (address == null) {
             throw Refusal.of("no address is reserved for " + name, null);
         }
         Container present = attached.get(name);
-        return present != null ? present : add(Container.waiting(name, netns, address), mtu);
+        if (present != null) {
+            return present;
+        }
+        Container waiting = rules.complete(Container.waiting(name, netns, address));
+        // A stored `none` may stand for the pending rule of an earlier attempt.
+        boolean known = waiting.rule() != null && !waiting.rule().equals(AccessRule.CLOSED);
+        return add(known ? waiting : waiting.withPendingRule(), mtu);
     }
 
     /// Replaces the DNS names of the containers with these keys, in memory. May be called from any
@@ -385,7 +434,8 @@ public final class Containers {
     }
 
     public void save() throws IOException {
-        file.save(attached.values());
+        containersUnsaved = true;
+        flush();
     }
 
     private static void requireSame(
@@ -422,12 +472,13 @@ public final class Containers {
             }
             return present;
         }
-        return add(new Container(name, names, netns, namespace, address, ifname), mtu);
+        return add(
+                rules.complete(new Container(name, names, netns, namespace, address, ifname)), mtu);
     }
 
-    private Container add(Container bare, int mtu) throws IOException {
-        Container container = bare.withRule(rules.get(bare.name()));
+    private Container add(Container container, int mtu) throws IOException {
         try {
+            attacher.detach(container); // the rollback of an earlier attempt may have failed
             createLink(container, mtu);
             attached.put(container.name(), container);
             save();
@@ -464,9 +515,8 @@ public final class Containers {
     private void rollBack(Container container, IOException failure) {
         try {
             attacher.detach(container);
-            if (Container.isName(container.name()) && plan.release(container.name())) {
-                savePlan();
-            }
+            planUnsaved |= releaseUnattached(List.of(container.name()));
+            flush();
         } catch (IOException e) {
             failure.addSuppressed(e);
         }
@@ -474,9 +524,8 @@ public final class Containers {
 
     /// Frees a reserved address that will not be used.
     public void release(String name) throws IOException {
-        if (!attached.containsKey(name) && plan.release(name)) {
-            savePlan();
-        }
+        planUnsaved |= !attached.containsKey(name) && plan.release(name);
+        flush();
     }
 
     /// Deletes a container's interface, and frees its address unless an engine holds it. Returns
@@ -488,8 +537,17 @@ public final class Containers {
     }
 
     /// Like [#detach] for each name, but writes each file once. If a link cannot be deleted, the
-    /// containers before it are still detached.
+    /// containers before it are still detached. Also repeats the writes that have failed earlier.
     public void detachAll(List<String> names) throws IOException {
+        try {
+            removeLinks(names);
+        } finally {
+            flush();
+        }
+    }
+
+    /// Leaves the writes to [#flush].
+    private void removeLinks(List<String> names) throws IOException {
         List<Container> detached = new ArrayList<>();
         try {
             for (String name : names) {
@@ -507,13 +565,9 @@ public final class Containers {
                 }
             }
         } finally {
-            if (!detached.isEmpty()) {
-                save();
-                leases.remember(detached.stream().filter(it -> it.namespace() == null).toList());
-            }
-            if (releaseUnattached(names)) {
-                savePlan();
-            }
+            containersUnsaved |= !detached.isEmpty();
+            planUnsaved |= releaseUnattached(names);
+            leases.remember(detached.stream().filter(it -> it.namespace() == null).toList());
         }
     }
 
@@ -527,7 +581,7 @@ public final class Containers {
     }
 
     /// Detaches containers whose namespace is gone, and gives containers that lost their interface
-    /// a new one.
+    /// a new one. Also repeats the writes that have failed earlier.
     ///
     /// @param present the names of the host's links
     public void sweep(Collection<String> present, int mtu) throws IOException {
@@ -538,7 +592,7 @@ public final class Containers {
                 gone.add(container);
             }
         }
-        detachAll(gone.stream().map(Container::name).toList());
+        removeLinks(gone.stream().map(Container::name).toList());
         gone.stream()
                 .filter(it -> it.namespace() == null)
                 .forEach(it -> unlinked.put(it.name(), it));
@@ -548,6 +602,7 @@ public final class Containers {
                 reattach(container, mtu);
             }
         }
+        flush();
     }
 
     private void reattach(Container container, int mtu) {
@@ -575,7 +630,24 @@ public final class Containers {
     }
 
     private void savePlan() throws IOException {
-        directory.write(NodeFiles.ADDRESSES, plan.toBytes());
-        rules.retain(it -> attached.containsKey(it) || plan.allocations().containsKey(it));
+        planUnsaved = true;
+        flush();
+    }
+
+    /// Writes the unsaved files. Each step relies on the steps before it, so a failure skips the
+    /// rest, and the next call starts again.
+    private void flush() throws IOException {
+        if (containersUnsaved) {
+            Collection<Container> all = all();
+            rules.update(all);
+            file.save(all);
+            containersUnsaved = false;
+        }
+        if (planUnsaved) {
+            directory.write(NodeFiles.ADDRESSES, plan.toBytes());
+            planUnsaved = false;
+        }
+        Set<String> allocated = plan.allocations().keySet();
+        rules.retain(it -> attached.containsKey(it) || allocated.contains(it));
     }
 }

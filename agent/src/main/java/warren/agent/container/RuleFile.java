@@ -2,6 +2,7 @@
 package warren.agent.container;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -14,12 +15,17 @@ import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.control.MalformedJsonException;
 
-/// `rules.json`: the access rules, by the name under which a container's address is allocated. They
-/// are not in `containers.json`, because Docker gives a rule before the container is attached, and
-/// an older version would drop the field. Confined to the reconcile loop.
+/// `rules.json`: the access rules, by the name under which a container's address is allocated. The
+/// copies in `containers.json` cannot replace this file, because Docker gives a rule before the
+/// container is attached, and an older version drops the copies. A pending rule is stored as
+/// `none`,
+/// so that an older version keeps the container closed. Confined to the reconcile loop.
 final class RuleFile {
     private final StateDirectory directory;
     private Map<String, AccessRule> rules;
+
+    /// Whether the last write failed, so that the file may hold either version.
+    private boolean uncertain;
 
     /// [ContainerRecovery] must have checked the file.
     RuleFile(StateDirectory directory) throws IOException {
@@ -54,6 +60,19 @@ final class RuleFile {
         save(next);
     }
 
+    /// The container with its rule from this file, if the file has that rule.
+    Container complete(Container container) {
+        AccessRule rule = rules.get(container.name());
+        return rule == null || container.rulePending() ? container : container.withRule(rule);
+    }
+
+    /// Stores the rules of these containers, and keeps all other rules.
+    void update(Collection<Container> containers) throws IOException {
+        Map<String, AccessRule> next = new TreeMap<>(rules);
+        containers.forEach(it -> next.compute(it.name(), (_, _) -> it.rule()));
+        save(next);
+    }
+
     void retain(Predicate<String> names) throws IOException {
         Map<String, AccessRule> next = new TreeMap<>(rules);
         next.keySet().removeIf(names.negate());
@@ -61,9 +80,10 @@ final class RuleFile {
     }
 
     private void save(Map<String, AccessRule> next) throws IOException {
-        if (next.equals(rules)) {
+        if (!uncertain && next.equals(rules)) {
             return;
         }
+        uncertain = true;
         if (next.isEmpty()) {
             directory.delete(NodeFiles.RULES);
         } else {
@@ -72,5 +92,6 @@ final class RuleFile {
             directory.write(NodeFiles.RULES, JsonMapper.shared().writeValueAsBytes(all));
         }
         rules = next;
+        uncertain = false;
     }
 }

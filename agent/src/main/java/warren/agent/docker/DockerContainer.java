@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
-import warren.agent.container.AccessRule;
 import warren.agent.dns.ResolverFiles;
 
 /// The parts of `docker inspect` that determine a container's DNS names, readiness and access
@@ -17,6 +16,7 @@ import warren.agent.dns.ResolverFiles;
 ///
 /// @param networkMode `container:ID` for a sidecar, which uses that container's network namespace
 /// @param networks the names of its networks. Unlike the endpoints, they remain while it is stopped
+/// @param options by network name, for each connection with an option that is not Docker's own
 record DockerContainer(
         String name,
         DockerState state,
@@ -27,19 +27,12 @@ record DockerContainer(
         String networkMode,
         ResolverFiles resolverFiles,
         List<Endpoint> endpoints,
-        Set<String> networks) {
+        Set<String> networks,
+        Map<String, RuleSetting> options) {
     /// Docker registers no names on these networks.
     private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
 
     private static final String SIDECAR = "container:";
-
-    /// Where the user has written an access rule.
-    enum RuleSource {
-        NONE,
-        DRIVER_OPTION,
-        /// Has no effect, because the agent sees labels only after the container has started.
-        LABEL
-    }
 
     /// A connection to a user-defined network.
     ///
@@ -51,15 +44,19 @@ record DockerContainer(
             String networkId,
             String network,
             List<String> names,
-            Map<String, String> links,
-            RuleSource ruleSource) {}
+            Map<String, String> links) {}
 
     static DockerContainer parse(JsonNode inspect) {
         String name = baseName(inspect.path("Name").stringValue(""));
         List<Endpoint> endpoints = new ArrayList<>();
+        Map<String, RuleSetting> options = new HashMap<>();
         for (Map.Entry<String, JsonNode> network :
                 inspect.at("/NetworkSettings/Networks").properties()) {
             JsonNode endpoint = network.getValue();
+            RuleSetting option = RuleSetting.ofOptions(endpoint.path("DriverOpts"));
+            if (!(option instanceof RuleSetting.Absent)) {
+                options.put(network.getKey(), option);
+            }
             String id = endpoint.path("EndpointID").stringValue("");
             if (!id.isEmpty() && !PREDEFINED.contains(network.getKey())) {
                 endpoints.add(
@@ -68,8 +65,7 @@ record DockerContainer(
                                 endpoint.path("NetworkID").stringValue(""),
                                 network.getKey(),
                                 names(name, endpoint),
-                                links(endpoint),
-                                ruleSource(inspect, endpoint)));
+                                links(endpoint)));
             }
         }
         return new DockerContainer(
@@ -84,16 +80,8 @@ record DockerContainer(
                         inspect.path("HostsPath").stringValue(""),
                         inspect.path("ResolvConfPath").stringValue("")),
                 endpoints,
-                Set.copyOf(inspect.at("/NetworkSettings/Networks").propertyNames()));
-    }
-
-    private static RuleSource ruleSource(JsonNode inspect, JsonNode endpoint) {
-        if (endpoint.path("DriverOpts").has(AccessRule.OPTION)) {
-            return RuleSource.DRIVER_OPTION;
-        }
-        return inspect.at("/Config/Labels").has(AccessRule.OPTION)
-                ? RuleSource.LABEL
-                : RuleSource.NONE;
+                Set.copyOf(inspect.at("/NetworkSettings/Networks").propertyNames()),
+                Map.copyOf(options));
     }
 
     /// The short ID and host name are in `Aliases` before Docker 25, and in `DNSNames` since.
@@ -145,12 +133,18 @@ record DockerContainer(
                 networkMode,
                 resolverFiles,
                 endpoints,
-                networks);
+                networks,
+                options);
     }
 
     /// The ID of the container whose network namespace this sidecar has joined; otherwise empty.
     String sidecarOf() {
         return networkMode.startsWith(SIDECAR) ? networkMode.substring(SIDECAR.length()) : "";
+    }
+
+    /// Whether it is on a network other than Docker's predefined ones, even while it is stopped.
+    boolean hasUserDefinedNetwork() {
+        return !PREDEFINED.containsAll(networks);
     }
 
     /// The keys of this container's endpoints that are among `keys`.
@@ -173,7 +167,8 @@ record DockerContainer(
                 networkMode,
                 resolverFiles,
                 endpoints,
-                networks);
+                networks,
+                options);
     }
 
     DockerContainer without(String networkId) {
@@ -187,6 +182,7 @@ record DockerContainer(
                 networkMode,
                 resolverFiles,
                 endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList(),
-                networks);
+                networks,
+                options);
     }
 }

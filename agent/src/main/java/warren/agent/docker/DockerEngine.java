@@ -35,6 +35,7 @@ import warren.agent.problem.CheckResult;
 import warren.agent.setting.Settings;
 import warren.agent.share.OwnDescriptions;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.RuntimeBackup;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.DockerNetwork;
 import warren.control.api.Diagnosis;
@@ -69,6 +70,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
     private final DockerNetworks networks;
     private final DockerPlugin plugin;
     private final DockerApi docker;
+    private final KeptRules kept;
 
     /// Held while the driver is enabled, disabled or stopped.
     private final ReentrantLock lock = new ReentrantLock();
@@ -79,12 +81,15 @@ public final class DockerEngine implements AutoCloseable, Feature {
     /// Null unless the driver is being served. Replaced under the lock.
     private volatile @Nullable Driver driver;
 
-    public DockerEngine(NodeCore core, Attachments attachments, OwnDescriptions descriptions) {
+    public DockerEngine(NodeCore core, Attachments attachments, OwnDescriptions descriptions)
+            throws IOException {
         this.descriptions = descriptions;
         this.served = core.config().services().get(Settings.DISCOVERY);
         this.gossip = core.gossip();
         this.host = core.host();
         this.files = core.files();
+        this.kept =
+                new KeptRules(files.directory(), RuntimeBackup.in(core.config().runDirectory()));
         this.cluster = core.cluster();
         this.attachments = attachments;
         Path apiSocket = core.config().services().dockerSocket();
@@ -101,7 +106,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
         registry.addFindings(Check.CONTAINERS, () -> markerProblems(attachments.all()));
         registry.addFindings(Check.CONTAINERS, this::unknownNetworks);
         registry.addFindings(Check.CONTAINERS, this::problems);
-        registry.addFindings(Check.CONTAINERS, () -> ignoredRules(attachments.all()));
+        registry.addFindings(Check.CONTAINERS, this::ruleProblems);
     }
 
     /// Starts the driver if Docker is enabled.
@@ -211,9 +216,9 @@ public final class DockerEngine implements AutoCloseable, Feature {
                 "is running, but has no network `warren`; to create it, run `warren docker enable`");
     }
 
-    public List<Diagnosis> ignoredRules(List<Container> attached) {
+    private List<Diagnosis> ruleProblems() {
         Driver now = driver;
-        return now == null ? List.of() : now.watch.ignoredRules(attached);
+        return now == null ? List.of() : now.watch.ruleProblems(host.nanoTime());
     }
 
     /// Without its marker file the Docker driver is not served. Docker's containers stay connected,
@@ -331,6 +336,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
                             docker,
                             attachments,
                             descriptions,
+                            kept,
                             background,
                             this::wakeLoop,
                             this::reconcileNetworks);

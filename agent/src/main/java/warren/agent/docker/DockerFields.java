@@ -24,8 +24,6 @@ final class DockerFields extends TokenFilter {
                     "Aliases",
                     "Config",
                     "Driver",
-                    "DriverOpts",
-                    AccessRule.OPTION,
                     "EndpointID",
                     "Error",
                     "HostConfig",
@@ -109,7 +107,9 @@ final class DockerFields extends TokenFilter {
     private DockerFields() {}
 
     private static boolean isUsedLabel(String name) {
-        return DockerLabels.KNOWN.contains(name) || WARREN_LABEL.matcher(name).lookingAt();
+        return DockerLabels.KNOWN.contains(name)
+                || WARREN_LABEL.matcher(name).lookingAt()
+                || AccessRule.isMeantForWarren(name);
     }
 
     @Override
@@ -119,6 +119,9 @@ final class DockerFields extends TokenFilter {
         }
         if (name.equals("Labels")) {
             return CONTAINER_LABELS;
+        }
+        if (name.equals("DriverOpts")) {
+            return TokenFilter.INCLUDE_ALL;
         }
         return FIELDS.contains(name) ? this : null;
     }

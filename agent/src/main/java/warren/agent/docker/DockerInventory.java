@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,9 +20,10 @@ import warren.agent.container.Availability;
 import warren.agent.container.ContainerNames;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
+import warren.control.text.UserText;
 
-/// The running containers and those of Compose services, kept current from events. Confined to the
-/// Docker loop.
+/// The containers that run, belong to a Compose service or are on a user-defined network, kept
+/// current from events. Confined to the Docker loop.
 ///
 /// An inspection blocks while the container is starting, so each inspection has its own thread.
 final class DockerInventory {
@@ -46,6 +48,11 @@ final class DockerInventory {
     private final Supplier<Map<String, Availability>> published;
     private boolean failed;
 
+    /// Why the last inspection of a container has failed, by ID.
+    private final Map<String, String> failures = new HashMap<>();
+
+    private BiConsumer<String, @Nullable DockerContainer> listener = (_, _) -> {};
+
     /// @param published what the node publishes now, by the key of an endpoint. After a start, that
     ///     is what the previous agent knew
     DockerInventory(
@@ -61,12 +68,28 @@ final class DockerInventory {
         this.loop = loop;
     }
 
+    /// Passes each inspection to the listener with the container's ID, and null once the container
+    /// has been removed.
+    void onInspection(BiConsumer<String, @Nullable DockerContainer> next) {
+        listener = next;
+    }
+
+    /// Why an inspection has failed; null if the last inspection of each container has succeeded.
+    @Nullable String failure() {
+        return failures.values().stream().findFirst().orElse(null);
+    }
+
+    void repeatFailedInspections() {
+        List.copyOf(failures.keySet()).forEach(this::inspect);
+    }
+
     /// Replaces the inventory with the containers that have these IDs.
     void resync(Set<String> ids) {
         failed = false;
         containers.keySet().retainAll(ids);
         signals.retain(ids);
         unknown.retainAll(ids);
+        failures.keySet().retainAll(ids);
         for (String id : ids) {
             if (!containers.containsKey(id) && !inspecting.contains(id)) {
                 loading.add(id);
@@ -99,7 +122,11 @@ final class DockerInventory {
             case "kill" -> signals.add(id, event.signal(), containers.get(id));
             case "disconnect" ->
                     containers.computeIfPresent(id, (_, it) -> it.without(event.network()));
-            case "destroy" -> containers.remove(id);
+            case "destroy" -> {
+                containers.remove(id);
+                failures.remove(id);
+                listener.accept(id, null);
+            }
             default -> containers.computeIfPresent(id, (_, it) -> it.after(event.action()));
         }
     }
@@ -204,13 +231,9 @@ final class DockerInventory {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /// Where each endpoint's access rule is written, by the endpoint's key.
-    Map<String, DockerContainer.RuleSource> ruleSources() {
-        Map<String, DockerContainer.RuleSource> sources = new HashMap<>();
-        for (DockerContainer container : containers.values()) {
-            container.endpoints().forEach(it -> sources.putIfAbsent(it.key(), it.ruleSource()));
-        }
-        return Map.copyOf(sources);
+    /// See [DockerRules#of].
+    DockerRules rules(Set<String> keys, KeptRules kept) {
+        return DockerRules.of(containers, keys, kept);
     }
 
     private void inspect(String id) {
@@ -223,13 +246,13 @@ final class DockerInventory {
         try {
             DockerContainer container = fetch(id);
             loop.execute(() -> inspected(id, container));
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.log(
                     Level.WARNING,
                     "cannot inspect container id={0} reason={1}",
                     id,
                     e.getMessage());
-            loop.execute(() -> inspectionFailed(id));
+            loop.execute(() -> inspectionFailed(id, String.valueOf(e.getMessage())));
         }
     }
 
@@ -261,7 +284,8 @@ final class DockerInventory {
         }
     }
 
-    private void inspectionFailed(String id) {
+    private void inspectionFailed(String id, String reason) {
+        failures.put(id, UserText.shorten(reason));
         inspecting.remove(id);
         stale.remove(id);
         failed = true;
@@ -269,6 +293,8 @@ final class DockerInventory {
 
     private void inspected(String id, @Nullable DockerContainer container) {
         inspecting.remove(id);
+        failures.remove(id);
+        listener.accept(id, container);
         if (unknown.remove(id) && container != null && wasStopping(id, container)) {
             signals.add(id, String.valueOf(container.stop().signal()), container);
         }

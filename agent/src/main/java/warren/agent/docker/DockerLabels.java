@@ -12,8 +12,9 @@ import warren.agent.share.ShareLabel;
 ///
 /// @param project the container's Compose project; empty if it has none
 /// @param service the container's Compose service; empty unless it is a replica of that service
-/// @param unknown the names of the labels that Warren does not know
-record DockerLabels(ShareLabel share, String project, String service, List<String> unknown) {
+/// @param unknown the names of the labels that Warren does not know, and that do not affect `rule`
+record DockerLabels(
+        ShareLabel share, String project, String service, List<String> unknown, RuleSetting rule) {
     static final Set<String> KNOWN =
             Set.of(
                     ShareLabel.NAME,
@@ -34,7 +35,10 @@ record DockerLabels(ShareLabel share, String project, String service, List<Strin
                 new ShareLabel(labels.path(ShareLabel.NAME).stringValue("")),
                 project,
                 service.name(),
-                labels.propertyNames().stream().filter(it -> !KNOWN.contains(it)).toList());
+                labels.propertyNames().stream()
+                        .filter(it -> !KNOWN.contains(it) && !RuleSetting.isMisspeltLabel(it))
+                        .toList(),
+                RuleSetting.ofLabels(labels));
     }
 
     boolean isShared() {

@@ -145,6 +145,7 @@ final class DockerPlugin {
     }
 
     private String requestPool(JsonNode request) {
+        refuseRule(request.path("Options"));
         String wanted = request.path("Pool").stringValue("");
         if (request.path("V6").booleanValue(false)) {
             throw new IllegalArgumentException(
@@ -225,12 +226,7 @@ final class DockerPlugin {
 
     /// Rejects networks whose addresses Warren does not assign: no other node could reach them.
     private String createNetwork(JsonNode request) {
-        if (AccessRule.fromOptions(request.at("/Options/com.docker.network.generic")) != null) {
-            throw new IllegalArgumentException(
-                    AccessRule.OPTION
-                            + " is an option of a container's connection, not of a network; in Compose, put driver_opts under the service's networks");
-        }
-
+        refuseRule(request.at("/Options/com.docker.network.generic"));
         for (JsonNode pool : request.path("IPv4Data")) {
             if (!pool.path("AuxAddresses").isEmpty()) {
                 throw new IllegalArgumentException(
@@ -249,6 +245,14 @@ final class DockerPlugin {
         return "{}";
     }
 
+    private static void refuseRule(JsonNode networkOptions) {
+        if (RuleSetting.parseOptions(networkOptions) != null) {
+            throw new IllegalArgumentException(
+                    AccessRule.OPTION
+                            + " is an option of a container's connection, not of a network; in Compose, put driver_opts under the service's networks");
+        }
+    }
+
     private String createEndpoint(JsonNode request) throws IOException {
         JsonNode wanted = request.required("Interface");
         IpAddress address = IpPrefix.parse(wanted.path("Address").stringValue("")).address();
@@ -256,7 +260,8 @@ final class DockerPlugin {
         if (key == null) {
             throw new IllegalArgumentException("no address is reserved as " + address);
         }
-        attachments.assign(key, endpoint(request), AccessRule.fromOptions(request.path("Options")));
+        attachments.assign(
+                key, endpoint(request), RuleSetting.parseOptions(request.path("Options")));
         Map<String, String> assigned = new LinkedHashMap<>();
         // Docker rejects a MAC address from the driver if the user has chosen one.
         if (wanted.path("MacAddress").stringValue("").isEmpty()) {

@@ -28,7 +28,8 @@ final class DockerProblems {
         return ProblemCode.DOCKER_DOWN
                 .of("Docker is running, but the agent cannot use its API")
                 .because(Refusal.detail(failure).summary())
-                .because("new Docker containers get no names in DNS")
+                .because(
+                        "new Docker containers get no names in DNS, and accept no connections unless they have the option warren.allow")
                 .fix(
                         "if Docker uses another socket, set `docker-socket` in agent.conf and restart the agent")
                 .fix("check on this host whether Docker responds", "docker info");
@@ -43,25 +44,41 @@ final class DockerProblems {
                 .withCommand(ENABLE);
     }
 
-    static Diagnosis ruleLost(String container) {
-        return open(container)
-                .because(container + " was attached without its access rule")
-                .fix("restart the container on its node", "docker restart " + container);
+    static Diagnosis ruleInvalid(String container, String reason) {
+        return ProblemCode.RULE_INVALID
+                .of("container " + container + " accepts no connections")
+                .because(reason)
+                .fix("correct that mistake, and recreate " + container)
+                .fix(
+                        "if the mistake is in the image, set the network option warren.allow, which overrides labels");
     }
 
-    static Diagnosis ruleInLabel(String container, String network) {
-        return open(container)
-                .because("warren.allow has no effect as a label")
-                .fix(
-                        "in Compose, put `driver_opts: {warren.allow: RULE}` under the service's network, and recreate "
-                                + container)
-                .fix(
-                        "recreate %s with `--network name=%s,driver-opt=warren.allow=RULE`"
-                                .formatted(container, network));
+    static Diagnosis ruleOnSidecar(String sidecar, String owner) {
+        return ProblemCode.RULE_IGNORED
+                .of("container " + owner + " accepts no connections")
+                .because(
+                        "its sidecar "
+                                + sidecar
+                                + " has a label for an access rule, but no address of its own")
+                .fix("give the rule to " + owner + ", and recreate both containers");
     }
 
-    private static Diagnosis open(String container) {
-        return ProblemCode.RULE_IGNORED.of("container " + container + " is open to its network");
+    static Diagnosis labelUnused(String container, String reason) {
+        return ProblemCode.UNKNOWN_LABEL
+                .of("container " + container + " has a wrong label")
+                .because(reason)
+                .because(
+                        "the label would close the container on a Warren network without the option warren.allow")
+                .fix("correct or remove the label, and recreate " + container);
+    }
+
+    static Diagnosis labelsUnread(String container, String failure) {
+        return ProblemCode.RULE_UNKNOWN
+                .of("cannot check whether container " + container + " has the label warren.allow")
+                .because("the inspection failed: " + failure)
+                .fix(
+                        "check on this host that Docker responds, and the agent retries automatically",
+                        "docker ps");
     }
 
     static Diagnosis cannotUpdate(IOException failure) {

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import warren.agent.attach.Attachments;
+import warren.agent.container.Container;
 
 /// Repairs the effects of lost driver calls: leaked addresses and failed container restarts.
 /// Confined to the Docker loop.
@@ -29,7 +30,8 @@ final class DockerRecovery {
     private boolean hasRun;
     private final OrphanTimer addresses = new OrphanTimer(TimeUnit.MINUTES.toNanos(1));
 
-    /// Addresses with a link get a longer timeout. After asking for the link, Docker can take
+    /// Links that Docker has never described get a longer timeout. After asking for the link,
+    /// Docker can take
     /// minutes to publish a thousand ports, and lists the container only afterwards.
     private final OrphanTimer links = new OrphanTimer(TimeUnit.HOURS.toNanos(1));
 
@@ -49,8 +51,12 @@ final class DockerRecovery {
         }
         Set<String> held = DockerWatch.held(attachments);
         Set<String> leaked = new TreeSet<>(links.due(held, listed, nowNanos));
-        Set<String> linked = attachments.linked();
-        held.removeIf(key -> linked.contains(key) && !inherited.contains(key));
+        Set<String> starting =
+                attachments.all().stream()
+                        .filter(Container::isUnnamed)
+                        .map(Container::name)
+                        .collect(Collectors.toSet());
+        held.removeIf(key -> starting.contains(key) && !inherited.contains(key));
         leaked.addAll(addresses.due(held, listed, nowNanos));
         for (String key : held) {
             boolean old = !hasRun && inherited.contains(key) && !listed.contains(key);

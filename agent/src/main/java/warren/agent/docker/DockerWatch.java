@@ -18,17 +18,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.agent.attach.Attachments;
+import warren.agent.container.AccessRule;
 import warren.agent.container.Availability;
 import warren.agent.container.Container;
 import warren.agent.container.ContainerNames;
 import warren.agent.dns.ResolverFiles;
-import warren.agent.docker.DockerContainer.RuleSource;
 import warren.agent.host.Loop;
 import warren.agent.share.OwnDescriptions;
 import warren.control.api.Diagnosis;
 
-/// Runs on the Docker loop: follows events, publishes container names, and schedules resyncs.
-/// [#run] is confined to the loop; the other methods are thread-safe.
+/// Runs on the Docker loop: follows events, settles access rules, publishes container names, and
+/// schedules resyncs. [#run] is confined to the loop; the other methods are thread-safe.
 final class DockerWatch implements Loop.TimerHandler, Closeable {
     private static final Logger LOG = System.getLogger(DockerWatch.class.getName());
 
@@ -40,6 +40,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     /// container.
     private static final long REPAIR_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /// The interval between repetitions of a failed inspection that keeps a container closed.
+    private static final long REINSPECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final DockerApi docker;
     private final Attachments attachments;
     private final OwnDescriptions descriptions;
@@ -48,6 +51,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private final DockerSubscription subscription;
     private final DockerInventory inventory;
     private final DockerRecovery recovery;
+    private final KeptRules kept;
+    private final MissingInspections missing = new MissingInspections();
 
     /// Tasks for the next [#run]. Unlike the loop's own queue, this queue drops nothing, and a
     /// burst of events leads to a single update of the names.
@@ -64,7 +69,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private long consistentNanos;
     private boolean consistent;
     private boolean networksFailed;
-    private volatile Map<String, RuleSource> ruleSources = Map.of();
+    private long reinspectedNanos;
+    private volatile DockerRules rules = DockerRules.NONE;
+    private volatile @Nullable String inspectionFailure;
     private volatile DockerShares shares = DockerShares.NONE;
     private volatile List<RunningContainer> running = List.of();
     private volatile Set<String> warrenKeys = Set.of();
@@ -77,6 +84,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
             DockerApi docker,
             Attachments attachments,
             OwnDescriptions descriptions,
+            KeptRules kept,
             Executor background,
             Runnable wakeLoop,
             Loop.Work<Boolean> reconcileNetworks) {
@@ -88,6 +96,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         this.inventory =
                 new DockerInventory(
                         docker, background, this::post, () -> runNanos, this::published);
+        this.kept = kept;
+        inventory.onInspection(this::keepOptions);
         this.recovery = new DockerRecovery(docker, attachments, background);
         this.subscription =
                 new DockerSubscription(
@@ -129,23 +139,15 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
                 docker, () -> running, () -> warrenKeys, subscription::isConnected);
     }
 
-    /// Reports containers that run without their access rule: the rule was given as a label, an
-    /// older version attached the container, or `rules.json` was lost.
-    List<Diagnosis> ignoredRules(List<Container> attached) {
-        return attached.stream()
-                .filter(it -> it.rule() == null)
-                .flatMap(it -> Stream.ofNullable(ignoredRule(it)))
+    /// Reports the containers that are closed because their access rule is wrong or unknown.
+    List<Diagnosis> ruleProblems(long nowNanos) {
+        List<Container> attached = attachments.all();
+        DockerRules now = rules;
+        missing.update(attached, now.rules().keySet(), nowNanos); // the loop may wait for Docker
+        return Stream.concat(
+                        now.problems(attached).stream(),
+                        missing.problems(inspectionFailure, nowNanos).stream())
                 .toList();
-    }
-
-    private @Nullable Diagnosis ignoredRule(Container container) {
-        RuleSource source = ruleSources.getOrDefault(container.name(), RuleSource.NONE);
-        return switch (source) {
-            case NONE -> null;
-            case DRIVER_OPTION -> DockerProblems.ruleLost(container.title());
-            case LABEL ->
-                    DockerProblems.ruleInLabel(container.title(), container.names().network());
-        };
     }
 
     /// Reports mistakes in the containers' labels and mounts.
@@ -169,6 +171,21 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         wakeLoop.run();
     }
 
+    private void keepOptions(String id, @Nullable DockerContainer container) {
+        if (container == null) {
+            kept.remove(id);
+            return;
+        }
+        container
+                .options()
+                .forEach(
+                        (network, option) -> {
+                            if (option instanceof RuleSetting.Valid(AccessRule rule)) {
+                                kept.put(id, network, rule);
+                            }
+                        });
+    }
+
     private void apply(DockerEvent event) {
         if (!event.container().isEmpty()) {
             inventory.apply(event);
@@ -183,6 +200,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         for (Runnable task = inbox.poll(); task != null; task = inbox.poll()) {
             task.run();
         }
+        boolean saved = kept.save();
+        inspectionFailure = inventory.failure();
+        missing.update(attachments.all(), rules.rules().keySet(), nowNanos);
         subscription.maintain(nowNanos);
         if (!subscription.isConnected() || !attachments.hasStarted()) {
             return nowNanos + DockerSubscription.RETRY_NANOS;
@@ -203,7 +223,13 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         if (networksDue) {
             reconcileNetworks();
         }
-        long pauseNanos = networksDue ? DockerSubscription.RETRY_NANOS : REPAIR_NANOS;
+        boolean reinspects = inspectionFailure != null && !missing.isEmpty();
+        if (reinspects && nowNanos - reinspectedNanos >= REINSPECT_NANOS) {
+            reinspectedNanos = nowNanos;
+            inventory.repeatFailedInspections();
+        }
+        long pauseNanos =
+                networksDue || reinspects || !saved ? DockerSubscription.RETRY_NANOS : REPAIR_NANOS;
         return nowNanos + Math.min(pauseNanos, inventory.nanosUntilChange());
     }
 
@@ -212,10 +238,11 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         Set<String> held = held(attachments);
         shares = inventory.shares(held);
         Map<String, ContainerNames> names = inventory.names(held, shares);
-        ruleSources = inventory.ruleSources();
+        rules = inventory.rules(held, kept);
         warrenKeys = held;
         running = inventory.running();
         descriptions.set(shares.descriptions()); // before other nodes learn of them
+        attachments.settleRules(rules.rules());
         attachments.setNames(names);
         return names.size() == held.size();
     }
@@ -227,6 +254,10 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
                         .filter(DockerWatch::isRelevant)
                         .map(it -> it.path("Id").stringValue(""))
                         .collect(Collectors.toSet()));
+        kept.retain(
+                listed.valueStream()
+                        .map(it -> it.path("Id").stringValue(""))
+                        .collect(Collectors.toSet()));
         resyncNow = false;
         resyncNanos = nowNanos;
         consistentNanos = nowNanos;
@@ -235,11 +266,12 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     }
 
     /// Sidecars, and containers on the host's network or the default bridge, have no endpoint. A
-    /// stopped Compose service still reserves its name within its project.
+    /// stopped Compose service still reserves its name within its project. A stopped container on a
+    /// user-defined network may have an access rule to keep, which the list does not show.
     private static boolean isRelevant(JsonNode listed) {
         return listed.path("State").stringValue("").matches("running|paused")
                 || !DockerLabels.parse(listed.path("Labels")).service().isEmpty()
-                || !DockerContainer.parse(listed).endpoints().isEmpty();
+                || DockerContainer.parse(listed).hasUserDefinedNetwork();
     }
 
     private void reconcileNetworks() {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.AccessFilters.Permit;
 import warren.agent.firewall.AccessFilters.Target;
 import warren.agent.firewall.NftScript.Hook;
+import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.VxlanDevice;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -37,6 +38,12 @@ final class AccessChains {
 
     private static final String REPLY_CHAIN = "wr_access";
     private static final String CHAIN = "wr_clients";
+    private static final String PENDING_CHAIN = "wr_pending";
+    private static final String CLOSED_CHAIN = "wr_closed";
+
+    /// Precedes [#addPendingLinks] in a script that updates the loaded table.
+    static final String FLUSH_PENDING =
+            "flush chain inet " + NftRuleset.TABLE + " " + PENDING_CHAIN + "\n";
 
     /// Conntrack may take a SYN for a reply if it has an entry from the address's previous
     /// container.
@@ -97,6 +104,43 @@ final class AccessChains {
         }
     }
 
+    /// Adds the chains that close the containers whose rule is pending. Every Docker container
+    /// without the option starts that way, so the chains exist even while no rule is pending.
+    void addPending() {
+        script.add(Hook.EARLY_FORWARD, "jump " + PENDING_CHAIN);
+        addReplies(CLOSED_CHAIN);
+        addExemptions(CLOSED_CHAIN);
+        script.add(CLOSED_CHAIN, "$drop");
+        addPendingLinks(script, filters);
+    }
+
+    /// Fills the only chain that depends on the pending containers. Needs no variables.
+    static void addPendingLinks(NftScript script, AccessFilters filters) {
+        if (!filters.pending().isEmpty()) { // see IsolationRules#addForwarding
+            script.add(
+                    PENDING_CHAIN,
+                    "iifname @wr_inside oifname "
+                            + NftScript.quote(NodeNetwork.DOCKER_BRIDGE)
+                            + " ct direction original ct status & dnat != dnat drop");
+        }
+        for (Target target : filters.pending()) {
+            script.add(
+                    PENDING_CHAIN,
+                    "oifname " + NftScript.quote(target.link()) + " goto " + CLOSED_CHAIN);
+        }
+        script.add(PENDING_CHAIN, "return");
+    }
+
+    private void addReplies(String chain) {
+        script.add(chain, "ct direction reply meta l4proto != tcp return");
+        script.add(chain, TCP_REPLY + "return");
+    }
+
+    private void addExemptions(String chain) {
+        script.add(chain, "ct status dnat return"); // a published port
+        script.add(chain, "ct state related meta l4proto { icmp, icmpv6 } return");
+    }
+
     /// @param refused the counters' initial values by link; null if the kernel has no named
     ///     counters
     /// @param labels whether the kernel has conntrack labels
@@ -117,16 +161,14 @@ final class AccessChains {
             script.add(REPLY_CHAIN, "ct label " + PICKED_UP + " goto " + CHAIN);
         }
         script.add(Hook.EARLY_FORWARD, "oifname @wr_protected jump " + REPLY_CHAIN);
-        script.add(REPLY_CHAIN, "ct direction reply meta l4proto != tcp return");
-        script.add(REPLY_CHAIN, TCP_REPLY + "return");
+        addReplies(REPLY_CHAIN);
         script.add(REPLY_CHAIN, "goto " + CHAIN);
         if (!filters.local().isEmpty()) {
             nodeLinks.forEach(link -> script.add(CHAIN, "iifname " + link + " jump wr_local"));
             dropSources("wr_local", filters.local());
         }
         families.forEach(this::addLookups);
-        script.add(CHAIN, "ct status dnat return"); // a published port
-        script.add(CHAIN, "ct state related meta l4proto { icmp, icmpv6 } return");
+        addExemptions(CHAIN);
         families.forEach(this::addSearch);
         script.add(CHAIN, "$drop");
         filters.targets().forEach(target -> addChain(target, refused));

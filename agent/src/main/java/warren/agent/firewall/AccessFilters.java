@@ -11,8 +11,13 @@ import warren.net.IpAddress;
 ///
 /// @param local the admitted addresses that are on this node, so that no other node may use them
 /// @param quarantined this node's addresses that may not send to other nodes
+/// @param pending the containers that are closed until the agent knows their rules. They have no
+///     permits, and are not among the targets, so that they need no reload of the whole table
 public record AccessFilters(
-        List<Target> targets, List<IpAddress> local, List<IpAddress> quarantined) {
+        List<Target> targets,
+        List<IpAddress> local,
+        List<IpAddress> quarantined,
+        List<Target> pending) {
     public static final AccessFilters NONE = new AccessFilters(List.of(), List.of(), List.of());
 
     /// A container with a rule.
@@ -26,9 +31,17 @@ public record AccessFilters(
             int firstPort,
             int lastPort) {}
 
+    public AccessFilters(List<Target> targets, List<IpAddress> local, List<IpAddress> quarantined) {
+        this(targets, local, quarantined, List.of());
+    }
+
+    AccessFilters withPendingOf(AccessFilters other) {
+        return new AccessFilters(targets, local, quarantined, other.pending);
+    }
+
     /// Changes whenever the filters do. The next agent compares it with the [LoadedRuleset], so the
     /// names of these records and their components must stay the same across releases.
     String digest() {
-        return NameHash.of(toString(), 32);
+        return NameHash.of(toString().replace(", pending=[]", ""), 32); // as in releases without it
     }
 }

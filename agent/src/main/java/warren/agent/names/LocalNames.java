@@ -61,6 +61,9 @@ record LocalNames(
                 }
                 continue;
             }
+            if (container.rule() != null) {
+                names.add(new NamedAddress(NameEncoding.PROTECTED, container.address()));
+            }
             long since = unnamedSince.getOrDefault(container.name(), nowNanos);
             unnamed.put(container.name(), since);
             if (nowNanos - since < START_NANOS) {

@@ -212,6 +212,16 @@ public final class Reconciler implements ReconcileLoop {
         grants.poll(host.nanoTime());
     }
 
+    /// Updates the ruleset after running containers have got their access rules. Called on the
+    /// loop.
+    public void rulesChanged() {
+        partialPass(Scope.CONTAINERS);
+        grants.poll(host.nanoTime());
+        // Only a full pass returns the containers to the fast path.
+        schedule.kernelChanged(true, map.get().local().containers().size());
+        reschedule();
+    }
+
     private long onTimer(long nowNanos) throws IOException {
         if (grantsChanged || !filter.isRulesetLoaded()) {
             grantsChanged = false;

@@ -65,6 +65,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `devices.json`    | the devices and their gateway's key         | reconcile loop          |
 /// | `device-endpoints`| where each device last connected from       | reconcile loop          |
 /// | `rules.json`      | the containers' access rules                | reconcile loop          |
+/// | `docker-rules`    | the rules that Docker's containers keep     | Docker loop             |
 /// | `grants`          | the addresses that other nodes' rules admit | reconcile loop          |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists if Docker is enabled          | `docker enable`         |
@@ -114,6 +115,7 @@ public final class NodeFiles {
     public static final String DEVICES = "devices.json";
     public static final String DEVICE_ENDPOINTS = "device-endpoints";
     public static final String RULES = "rules.json";
+    public static final String DOCKER_RULES = "docker-rules";
     public static final String GRANTS = "grants";
     public static final String CERTIFICATE = "websocket.pem";
     public static final String ENTRY_POINTS = "entry-points";
@@ -410,6 +412,7 @@ public final class NodeFiles {
                         DEVICES,
                         DEVICE_ENDPOINTS,
                         RULES,
+                        DOCKER_RULES,
                         GRANTS,
                         INVITATIONS,
                         INVITATION_DIALS,

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.NodeId;
 import warren.control.api.Diagnosis;
+import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 
 /// Examples of the problems that this package reports.
@@ -21,10 +22,27 @@ public final class ContainerSamples {
         Container web =
                 Container.waiting("(docker) 1", Path.of("/run/docker/netns/1"), address)
                         .withNames(ContainerNames.of("web"));
-        return Stream.concat(
+        Container attached =
+                new Container(
+                        "db",
+                        ContainerNames.of("db"),
+                        Path.of("/run/netns/db"),
+                        new NamespaceId(4, 1),
+                        address,
+                        "eth0");
+        Stream<Diagnosis> pending =
+                Stream.of(
+                        PendingRule.describe(attached),
+                        PendingRule.describe(web),
+                        PendingRule.uninspected(
+                                Container.waiting("(docker) 1", web.netns(), address),
+                                "timed out"));
+        return Stream.of(
                         Stream.of(false, true)
                                 .map(dead -> AddressUse.describe(conflict, "web", winner, dead)),
-                        Stream.of(LinkFault.values()).map(it -> it.describe(web)))
+                        Stream.of(LinkFault.values()).map(it -> it.describe(web)),
+                        pending)
+                .flatMap(it -> it)
                 .toList();
     }
 }

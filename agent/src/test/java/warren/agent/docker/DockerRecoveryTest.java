@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
+import warren.agent.container.ContainerNames;
 import warren.agent.node.PluginTest;
 
 /// Recovery from Docker's container list, on an in-memory host.
@@ -63,6 +64,21 @@ class DockerRecoveryTest extends PluginTest {
             recovery.run(docker.list(), seconds(100 * i));
         }
         assertEquals(Set.of("(docker) slow"), held());
+    }
+
+    /// Its name would otherwise lead to a dead address.
+    @Test
+    void aLinkThatDockerNoLongerListsIsReleasedAfterAMinute() throws IOException {
+        DockerRecovery recovery = new DockerRecovery(docker, attachments(), Runnable::run);
+        String key = DockerPlugin.key("left");
+        attachments().reserve(key, null);
+        attachments().handOver(key, Path.of("/run/docker/netns/x"));
+        attachments().setNames(Map.of(key, ContainerNames.of("db")));
+        docker.containers(container("a", "running", "other"));
+        recovery.run(docker.list(), seconds(1));
+        assertEquals(Set.of(key), held());
+        recovery.run(docker.list(), seconds(62));
+        assertEquals(Set.of(), held());
     }
 
     @Test

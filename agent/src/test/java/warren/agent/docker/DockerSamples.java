@@ -19,6 +19,8 @@ import warren.net.IpPrefix;
 
 /// Examples of the problems that this package reports.
 public final class DockerSamples {
+    private static final String MISSPELT = "Warren does not know the label \"warren.alow\"";
+
     private DockerSamples() {}
 
     public static List<Diagnosis> all() {
@@ -31,8 +33,10 @@ public final class DockerSamples {
                                         new IOException(
                                                 "cannot connect to Docker at /run/dokcer.sock")),
                                 DockerProblems.markerMissing(Path.of("/var/lib/warren/docker")),
-                                DockerProblems.ruleLost("db"),
-                                DockerProblems.ruleInLabel("db", "back"),
+                                DockerProblems.ruleInvalid("db", MISSPELT),
+                                DockerProblems.labelUnused("db", MISSPELT),
+                                DockerProblems.ruleOnSidecar("db", "vpn"),
+                                DockerProblems.labelsUnread("db", "timed out"),
                                 DockerProblems.cannotUpdate(
                                         new IOException(
                                                 "cannot inspect the Docker network: timed out")),

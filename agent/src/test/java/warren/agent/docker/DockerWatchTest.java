@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,18 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.container.AccessRule;
-import warren.agent.container.Container;
-import warren.agent.container.ContainerNames;
 import warren.agent.node.PluginTest;
-import warren.agent.share.Description;
 import warren.agent.share.OwnDescriptions;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
 import warren.control.api.Placement;
 import warren.control.api.Placement.Kind;
 import warren.control.api.Placement.State;
-import warren.net.IpAddress;
 
 /// The test plays the Docker loop, and decides when each background request completes.
 @Timeout(180)
@@ -51,6 +45,7 @@ class DockerWatchTest extends PluginTest {
                         docker,
                         attachments(),
                         new OwnDescriptions(),
+                        new KeptRules(state(), backup()),
                         requests::add,
                         () -> {},
                         () -> ++reconciled > 0);
@@ -181,27 +176,6 @@ class DockerWatchTest extends PluginTest {
         assertEquals(1, requests.size());
     }
 
-    @Test
-    void aRuleInALabelIsReportedUnlessTheConnectionHasOne() throws Exception {
-        String json =
-                """
-    {"Id":"a","Name":"/db","Config":{"Labels":{"Name":"x","warren.allow":"%s"}},
-     "NetworkSettings":{"Networks":{"warren":{"EndpointID":"e"}}}}"""
-                        .formatted("x".repeat(100_000));
-        docker.containers(json);
-        docker.answers.put("/containers/a/json", json);
-        connect("first");
-        requests.removeFirst().run();
-        pass(0);
-
-        String report = watch.ignoredRules(List.of(attached(null))).toString();
-        assertTrue(report.matches(".*rule-ignored.*db is open.*label.*driver_opts.*"), report);
-        assertEquals(List.of(), watch.ignoredRules(List.of(attached(AccessRule.parse("web")))));
-        assertEquals(
-                Description.MAX_BYTES + 1,
-                docker.list().at("/0/Config/Labels/warren.allow").stringValue().length());
-    }
-
     /// Each container is found by the resync after a start, although it has no endpoint.
     @ParameterizedTest
     @CsvSource({
@@ -311,17 +285,6 @@ class DockerWatchTest extends PluginTest {
         connect("first");
         requests.removeFirst().run();
         pass(0);
-    }
-
-    private static Container attached(@Nullable AccessRule rule) {
-        return new Container(
-                DockerPlugin.key("e"),
-                ContainerNames.of("db"),
-                Path.of("/none"),
-                null,
-                IpAddress.parse("10.100.0.2"),
-                "eth0",
-                rule);
     }
 
     private Placement placement(String name) {

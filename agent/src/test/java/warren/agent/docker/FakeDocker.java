@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
+import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 import warren.agent.share.ShareLabel;
 
@@ -24,6 +25,7 @@ final class FakeDocker implements DockerApi {
     final Map<String, String> answers = new HashMap<>();
     final List<String> started = new ArrayList<>();
     Set<String> daemons = Set.of();
+    Predicate<String> missing = _ -> false;
     boolean describeFails;
     boolean refusesConnections;
 
@@ -63,6 +65,9 @@ final class FakeDocker implements DockerApi {
     public Response request(String method, String path, String body) throws IOException {
         if (method.equals("POST")) {
             started.add(path);
+        }
+        if (missing.test(path)) {
+            return new Response(404, read(path, "{}"));
         }
         String answer = answers.getOrDefault(path, "{}");
         if (answer.isEmpty()) {

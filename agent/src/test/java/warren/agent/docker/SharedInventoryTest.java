@@ -291,7 +291,7 @@ class SharedInventoryTest {
     @CsvSource({
         "warren.shared, traefik, unknown-label, 0",
         "Warren_share, traefik, unknown-label, 0",
-        "warren.\\u001b[2J, x, unknown-label, 0",
+        "warren.share\\u001b[2J, x, unknown-label, 0",
         "warrenton, x, '', 0",
         "warren.share, true, share-empty, 1",
         "warren.share, traefik.*\\u001b, share-empty, 1",

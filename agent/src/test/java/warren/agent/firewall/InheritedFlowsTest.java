@@ -37,4 +37,32 @@ class InheritedFlowsTest {
         assertTrue(attempts.getFirst().contains(IpAddress.parse("10.100.30.1")));
         assertTrue(attempts.getFirst().contains(IpAddress.parse("fd22::a64:1e01")));
     }
+
+    @Test
+    void aContainerWithAPendingRuleStartsWithoutTheKernelModule() throws IOException {
+        InheritedFlows flows =
+                new InheritedFlows(
+                        addresses -> {
+                            attempts.add(addresses);
+                            throw new IOException("Invalid argument");
+                        });
+        NftRuleset pending = Rulesets.withPending(1);
+        flows.forget(Rulesets.FULL);
+
+        flows.forget(pending);
+        flows.forget(pending);
+
+        assertEquals(1, attempts.size());
+        assertTrue(attempts.getFirst().contains(pending.access().pending().getFirst().address()));
+    }
+
+    @Test
+    void aRunningContainerKeepsItsFlowsWhenItGetsARule() throws IOException {
+        InheritedFlows flows = new InheritedFlows(attempts::add);
+        flows.forget(Rulesets.withPending(0));
+
+        flows.forget(Rulesets.withRuleOnLastContainer());
+
+        assertEquals(List.of(), attempts);
+    }
 }

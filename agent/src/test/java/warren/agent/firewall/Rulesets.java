@@ -140,11 +140,44 @@ final class Rulesets {
         return fullWith(FULL.tunnel(), all);
     }
 
+    /// Adds three containers, of which the first `count` have a pending rule.
+    static NftRuleset withPending(int count) {
+        List<NftRuleset.SourceFilter> containers = withContainers(3).containers();
+        List<AccessFilters.Target> pending =
+                containers.stream()
+                        .skip(FULL.containers().size())
+                        .limit(count)
+                        .map(
+                                it ->
+                                        new AccessFilters.Target(
+                                                it.link(), it.addresses().getFirst(), List.of()))
+                        .toList();
+        AccessFilters access = FULL.access();
+        return fullWith(
+                "wg0",
+                containers,
+                new AccessFilters(access.targets(), access.local(), access.quarantined(), pending));
+    }
+
+    /// Has the containers of [#withPending].
+    static NftRuleset withRuleOnLastContainer() {
+        List<NftRuleset.SourceFilter> containers = withContainers(3).containers();
+        NftRuleset.SourceFilter last = containers.getLast();
+        var target = new AccessFilters.Target(last.link(), last.addresses().getFirst(), List.of());
+        return fullWith(
+                "wg0", containers, new AccessFilters(List.of(target), List.of(), List.of()));
+    }
+
     static NftRuleset withTunnel(String name) {
         return fullWith(name, FULL.containers());
     }
 
     private static NftRuleset fullWith(String tunnel, List<NftRuleset.SourceFilter> containers) {
+        return fullWith(tunnel, containers, FULL.access());
+    }
+
+    private static NftRuleset fullWith(
+            String tunnel, List<NftRuleset.SourceFilter> containers, AccessFilters access) {
         return new NftRuleset(
                 tunnel,
                 FULL.overlay(),
@@ -156,7 +189,7 @@ final class Rulesets {
                 FULL.isolation(),
                 FULL.hostPorts(),
                 FULL.devices(),
-                FULL.access(),
+                access,
                 FULL.unused());
     }
 

@@ -68,6 +68,7 @@ public final class MemoryHost implements Host {
     private final MemoryFilter filter = new MemoryFilter(kernel);
     private final MemoryNamespaces namespaces = new MemoryNamespaces(this);
     private boolean inheritedFastPath;
+    private @Nullable Interceptor interceptor;
 
     /// How far the wall clock is ahead.
     private long skewSeconds;
@@ -222,12 +223,21 @@ public final class MemoryHost implements Host {
 
     @Override
     public Kernel openKernel() {
-        return kernel;
+        return intercepted(Kernel.class, kernel);
+    }
+
+    /// Intercepts the next agent's operations on the kernel, the packet filter and the containers.
+    public void intercept(Interceptor next) {
+        interceptor = next;
+    }
+
+    private <T> T intercepted(Class<T> type, T target) {
+        return interceptor == null ? target : interceptor.around(type, target);
     }
 
     @Override
     public PacketFilter openFilter(Path runDirectory) {
-        return filter;
+        return intercepted(PacketFilter.class, filter);
     }
 
     @Override
@@ -258,7 +268,7 @@ public final class MemoryHost implements Host {
 
     @Override
     public Attacher openAttacher() {
-        return attacher;
+        return intercepted(Attacher.class, attacher);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.firewall.AccessFilters;
@@ -104,7 +105,7 @@ public final class MemoryNamespaces {
         if (host.has(to)) {
             return port == 0 || rules.hostPorts().served().contains(port);
         }
-        return rules.access().targets().stream()
+        return Stream.concat(rules.access().targets().stream(), rules.access().pending().stream())
                 .filter(it -> it.address().equals(to))
                 .allMatch(
                         it ->

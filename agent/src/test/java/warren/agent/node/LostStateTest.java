@@ -147,7 +147,7 @@ class LostStateTest {
             case "rules.json", "grants" ->
                     assertArrayEquals(backup, Files.readAllBytes(a.file(name)));
             case "node.json" -> runRemedy(problem(name));
-            case "pending-peers" -> {
+            case "pending-peers", "docker-rules" -> {
                 if (damage != Damage.MISSING) {
                     runRemedy(problem(name));
                 }
@@ -217,6 +217,8 @@ class LostStateTest {
         switch (name) {
             case "docker", "cni", "allow-overlap", "migrating" -> Files.createFile(a.file(name));
             case "evictions", "pending-join" -> Files.writeString(a.file(name), "obsolete");
+            case "docker-rules" ->
+                    Files.writeString(a.file(name), "{\"ab12\":{\"warren\":\"web\"}}");
             case "leases.json" -> Files.writeString(a.file(name), "{\"10.100.0.9\":\"web\"}");
             case "device-endpoints" ->
                     Files.writeString(a.file(name), "A".repeat(43) + "= 192.0.2.1:4000\n");

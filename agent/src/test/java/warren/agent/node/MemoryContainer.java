@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import warren.agent.attach.Attachments;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
@@ -45,7 +47,8 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
         return new MemoryContainer(agent, name, name, IpAddress.parse(attached.address()), rule);
     }
 
-    /// Attaches it as Docker does: the agent learns its name only from [#announce].
+    /// Attaches it as Docker does: the agent learns its name, and that it has no rule, only from
+    /// [#announce].
     static MemoryContainer startUnnamed(Agent agent, String name, IpAddress wanted, String rule)
             throws IOException {
         String key = "(unnamed) " + name;
@@ -59,7 +62,9 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
     /// Reports its name as an alias on the network `backend`.
     void announce() throws IOException {
         ContainerNames names = ContainerNames.of("app-" + name, List.of(name), "backend");
-        agent.daemon().running().components().dataPlane.attachments.setNames(Map.of(key, names));
+        Attachments attachments = agent.daemon().running().components().dataPlane.attachments;
+        attachments.settleRules(Map.of(key, Optional.ofNullable(rule).map(AccessRule::parse)));
+        attachments.setNames(Map.of(key, names));
     }
 
     void stop() throws IOException {
@@ -70,7 +75,7 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
         }
     }
 
-    private String link() {
+    String link() {
         return LINKS.computeIfAbsent(key, _ -> hostInterface());
     }
 
@@ -101,7 +106,7 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
         return sends
                 && arrives
                 && target.link().equals(to.kernel().route(target.address))
-                && receiver.targets().stream()
+                && Stream.concat(receiver.targets().stream(), receiver.pending().stream())
                         .filter(it -> it.link().equals(target.link()))
                         .allMatch(
                                 it ->

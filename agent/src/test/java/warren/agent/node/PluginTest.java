@@ -9,6 +9,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.attach.Attachments;
 import warren.agent.names.Names;
+import warren.agent.store.RuntimeBackup;
+import warren.agent.store.StateDirectory;
 
 /// A single node in memory, whose agent has had time to settle, for tests of container engine
 /// plugins.
@@ -29,6 +31,14 @@ public abstract class PluginTest {
     /// The node's containers, as engines reach them.
     protected final Attachments attachments() throws IOException {
         return agent.daemon().running().components().dataPlane.attachments;
+    }
+
+    protected final StateDirectory state() {
+        return StateDirectory.open(agent.file(""));
+    }
+
+    protected final RuntimeBackup backup() {
+        return RuntimeBackup.in(agent.runDirectory());
     }
 
     protected final Names names() throws IOException {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -266,6 +267,7 @@ class WhyAgentsTest {
             attachments.assign(key, key, null);
             on.host().containers().allowAnotherLink();
             attachments.handOver(key, Path.of("/run/docker/netns", name));
+            attachments.settleRules(Map.of(key, Optional.empty()));
             attachments.setNames(Map.of(key, ContainerNames.of(name)));
             on.host().namespaces().listen(address, true, "0.0.0.0", 80);
         }
