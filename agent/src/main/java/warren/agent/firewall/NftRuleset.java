@@ -179,6 +179,9 @@ public record NftRuleset(
         }
         IsolationRules.addForwarding(script, isolation, !access.targets().isEmpty());
         TransitRules.add(script, borrowed);
+        if (!containers.isEmpty()) {
+            rules.addPending();
+        }
         rules.addFilters(counted ? refused : null, !missing.contains(NftFeature.CONNECTION_LABELS));
         if (counted) {
             CounterPair.addUnderlay(script, ports.relay != 0, senders, devices);
@@ -211,7 +214,8 @@ public record NftRuleset(
     }
 
     /// The script that turns the `loaded` table into this one; null unless containers were only
-    /// added. It declares the sets again, because for `add element` and `delete element` nft first
+    /// added, or pending rules have changed. It declares the sets again, because for `add element`
+    /// and `delete element` nft first
     /// reads the sets of all other tables, which may hold large blocklists.
     @Nullable String updateFrom(NftRuleset loaded) {
         List<SourceFilter> added = new ArrayList<>(containers);
@@ -228,15 +232,19 @@ public record NftRuleset(
                         isolation,
                         hostPorts,
                         devices,
-                        access,
+                        access.withPendingOf(loaded.access),
                         unused);
         boolean allKept = containers.size() == loaded.containers.size() + added.size();
-        if (!before.equals(loaded) || !allKept || added.isEmpty() || loaded.containers.isEmpty()) {
+        if (!before.equals(loaded) || !allKept || loaded.containers.isEmpty()) {
             return null;
         }
         NftScript script = new NftScript(Map.of());
         SpoofingRules.addSets(script, added, List.of());
-        return script.text();
+        if (access.equals(loaded.access)) {
+            return added.isEmpty() ? null : script.text();
+        }
+        AccessChains.addPendingLinks(script, access);
+        return AccessChains.FLUSH_PENDING + script.text();
     }
 
     private Map<String, String> variables(Set<NftFeature> missing) {

@@ -174,6 +174,33 @@ class NftVersionsTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void anUpdateClosesAndOpensPendingContainersAsALoadDoes(DebianNft version) throws IOException {
+        Nft nft = new Nft(version.program());
+        try (var here = NetworkNamespace.createUnnamed()) {
+            here.run(
+                    () -> {
+                        NftRuleset loaded = Rulesets.withPending(0);
+                        for (int count : new int[] {2, 1, 0}) {
+                            NftRuleset next = Rulesets.withPending(count);
+                            nft.load(loaded.text(Set.of()));
+                            nft.load(next.updateFrom(loaded));
+                            String updated = pendingChain(version);
+                            nft.load(next.text(Set.of()));
+                            assertEquals(pendingChain(version), updated);
+                            assertEquals(count, updated.split("goto wr_closed", -1).length - 1);
+                            loaded = next;
+                        }
+                        return true;
+                    });
+        }
+    }
+
+    private static String pendingChain(DebianNft version) throws IOException {
+        return Tool.run("", version.program(), "list", "chain", "inet", "warren", "wr_pending");
+    }
+
     private static List<Set<ByteBuffer>> elements() throws IOException {
         List<Set<ByteBuffer>> all = new ArrayList<>();
         try (Nftables nftables = Nftables.open()) {
