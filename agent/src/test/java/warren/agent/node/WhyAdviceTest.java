@@ -56,6 +56,16 @@ class WhyAdviceTest {
         return b.daemon().call(Routes.WHY, new WhyRequest("web", to));
     }
 
+    @Test
+    void namesAContainerThatIsClosedUntilItsInspection() throws IOException {
+        MemoryContainer db = MemoryContainer.startUnnamed(a, "db", null, null);
+        a.host().namespaces().listen(db.address(), true, "0.0.0.0", 80);
+        agents.pass(Duration.ofSeconds(30));
+
+        String report = why(db.address() + ":80").toString();
+        assertTrue(report.contains("must inspect the container"), report);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
     void namesAPausedContainerAndItsNode(String node) throws IOException {
@@ -66,6 +76,7 @@ class WhyAdviceTest {
         var names =
                 new ContainerNames(
                         "db", List.of(), "", Availability.of(Readiness.PAUSED), Map.of(), Set.of());
+        db.announce();
         on.daemon().running().components().dataPlane.attachments.setNames(Map.of(db.key(), names));
         agents.pass(Duration.ofSeconds(20));
 

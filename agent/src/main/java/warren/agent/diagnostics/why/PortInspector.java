@@ -10,6 +10,7 @@ import warren.agent.access.Admissions;
 import warren.agent.access.Client;
 import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
+import warren.agent.container.PendingRule;
 import warren.agent.container.Ports;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.firewall.HostPorts;
@@ -161,6 +162,9 @@ public record PortInspector(
             Ports ports) {
         AccessRule rule = Objects.requireNonNull(container.rule());
         String name = container.title();
+        if (container.rulePending()) {
+            return CheckResult.failed(ABOUT, PendingRule.describe(container));
+        }
         if (!admitting.isEmpty()) {
             return CheckResult.passed(
                     ABOUT,
