@@ -47,7 +47,7 @@ final class LabelProblems {
                 .of(
                         "container %s has the label %s, which Warren ignores"
                                 .formatted(container.name(), brief(unknown)))
-                .because("Warren's only container label is " + ShareLabel.NAME)
+                .because("Warren's container labels are warren.allow and " + ShareLabel.NAME)
                 .fix("correct or remove the label, and recreate " + container.name());
     }
 
