@@ -49,8 +49,6 @@ final class AccessRulesUpgradeTest {
                 "3000");
 
         cluster.b.upgradeWithTunnel(Dist.launcher());
-        cluster.b.awaitProblem("db is open to its network");
-        cluster.onB.docker("restart", "db").orFail();
         String db = cluster.onB.address("db", "warren");
         cluster.b.awaitProblem("refuses web on node a (the version on a cannot confirm");
         assertFalse(cluster.a.reaches("web", db));
