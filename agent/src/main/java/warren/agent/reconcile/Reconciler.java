@@ -212,12 +212,17 @@ public final class Reconciler implements ReconcileLoop {
         grants.poll(host.nanoTime());
     }
 
-    /// Updates the ruleset after running containers have got their access rules. Called on the
-    /// loop.
+    /// Updates the ruleset after running containers have got their access rules. Their names wait
+    /// for this method, so it leaves the host's firewall and the fast path to a later full pass.
+    /// Called on the loop.
     public void rulesChanged() {
-        partialPass(Scope.CONTAINERS);
+        try {
+            pass.run(Scope.RULESET, null, new ArrayList<>());
+        } catch (IOException | RuntimeException e) {
+            LOG.log(Level.DEBUG, "ruleset not updated", e);
+            fullPass(); // repairs or reports it
+        }
         grants.poll(host.nanoTime());
-        // Only a full pass returns the containers to the fast path.
         schedule.kernelChanged(true, map.get().local().containers().size());
         reschedule();
     }
