@@ -44,10 +44,10 @@ final class Arguments {
         return options.containsKey(option.name());
     }
 
-    /// The option's value, or the last one if it was repeated; null if it was not given.
+    /// The option's value; null if it was not given.
     @Nullable String value(Option option) {
         List<String> values = values(option);
-        return values.isEmpty() ? null : values.getLast();
+        return values.isEmpty() ? null : values.getFirst();
     }
 
     List<String> values(Option option) {
@@ -119,6 +119,9 @@ final class Arguments {
                 throw new UsageException(name + " takes no value");
             }
             return 0;
+        }
+        if (!values.isEmpty() && !option.repeatable()) {
+            throw new UsageException(name + " may be given only once");
         }
         if (equals >= 0) {
             values.add(word.substring(equals + 1));

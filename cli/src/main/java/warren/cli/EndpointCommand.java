@@ -9,7 +9,7 @@ import warren.control.Endpoints;
 /// `warren endpoint`: shows or changes where peers reach this node.
 final class EndpointCommand {
     private static final Option SET =
-            Option.valued("--set", "HOST[:PORT]", "advertise this address instead; repeatable");
+            Option.repeatable("--set", "HOST[:PORT]", "advertise this address instead; repeatable");
     private static final Option AUTO = Option.flag("--auto", "advertise the detected addresses");
 
     static final Subcommand COMMAND =

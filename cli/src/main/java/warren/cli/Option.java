@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// @param value the placeholder of its value in the usage; null for a switch
 /// @param help one line
 /// @param required whether the command needs it
-record Option(String name, @Nullable String value, String help, boolean required) {
+/// @param repeatable whether it can have several values
+record Option(
+        String name, @Nullable String value, String help, boolean required, boolean repeatable) {
     static final Option JSON = flag("--json", "print JSON");
     static final Option IF_NEEDED = flag("--if-needed", "succeed if there is nothing to change");
     static final Option ALLOW_OVERLAP =
@@ -21,21 +23,25 @@ record Option(String name, @Nullable String value, String help, boolean required
                     "use the secret from `warren secret generate`; - for stdin");
     static final Option NAME = valued("--name", "NAME", "node name (default: the hostname)");
     static final Option ENDPOINT =
-            valued(
+            repeatable(
                     "--endpoint",
                     "HOST[:PORT]",
                     "address to advertise to peers; repeatable (default: the host's addresses)");
 
     static Option flag(String name, String help) {
-        return new Option(name, null, help, false);
+        return new Option(name, null, help, false, false);
     }
 
     static Option valued(String name, String value, String help) {
-        return new Option(name, value, help, false);
+        return new Option(name, value, help, false, false);
+    }
+
+    static Option repeatable(String name, String value, String help) {
+        return new Option(name, value, help, false, true);
     }
 
     static Option required(String name, String value, String help) {
-        return new Option(name, value, help, true);
+        return new Option(name, value, help, true, false);
     }
 
     /// The option as shown in the usage.

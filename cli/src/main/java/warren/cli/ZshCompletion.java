@@ -52,7 +52,11 @@ final class ZshCompletion {
         if (value == null) {
             return spec;
         }
-        return "*" + spec + ":" + escape(value) + (Completion.isPath(value) ? ":_files" : ": ");
+        return (option.repeatable() ? "*" : "")
+                + spec
+                + ":"
+                + escape(value)
+                + (Completion.isPath(value) ? ":_files" : ": ");
     }
 
     private static String escape(String text) {
