@@ -25,15 +25,50 @@ import warren.control.text.UserText;
 /// @param err progress, and the reason why a command failed
 /// @param socket of the agent's API
 /// @param config the agent's configuration file; null if unknown
+/// @param descriptors the directory whose links `1` and `2` lead to the files behind `out` and
+///     `err`; null if these streams are in memory
 record Console(
-        InputStream in, PrintStream out, PrintStream err, Path socket, @Nullable Path config) {
+        InputStream in,
+        PrintStream out,
+        PrintStream err,
+        Path socket,
+        @Nullable Path config,
+        @Nullable Path descriptors) {
+    Console(InputStream in, PrintStream out, PrintStream err, Path socket, @Nullable Path config) {
+        this(in, out, err, socket, config, null);
+    }
+
     Console(InputStream in, PrintStream out, PrintStream err, Path socket) {
         this(in, out, err, socket, null);
     }
 
     static Console ofProcess() {
         return new Console(
-                System.in, System.out, System.err, ControlClient.SOCKET, AgentConfig.FILE);
+                System.in,
+                System.out,
+                System.err,
+                ControlClient.SOCKET,
+                AgentConfig.FILE,
+                Path.of("/proc/self/fd"));
+    }
+
+    /// Returns [#out], after making it [private][PrivateOutput]. Call it before the agent creates
+    /// the secret, so that a failure leaves no invitation or device behind.
+    PrintStream secretOut() throws RefusedException {
+        requirePrivate("1");
+        return out;
+    }
+
+    /// Like [#secretOut], for [#err].
+    PrintStream secretErr() throws RefusedException {
+        requirePrivate("2");
+        return err;
+    }
+
+    private void requirePrivate(String descriptor) throws RefusedException {
+        if (descriptors != null) {
+            PrivateOutput.require(descriptors.resolve(descriptor));
+        }
     }
 
     /// Whether the session is interactive. Since JDK 25 `System.console()` is null without a

@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +84,10 @@ final class DeviceCommand {
                         arguments.value(ENDPOINT),
                         arguments.has(NO_DNS),
                         ttl);
+        PrintStream out = console.secretOut();
+        boolean showsQrCode =
+                !arguments.has(Option.JSON) && request.publicKey() == null && console.isTerminal();
+        PrintStream qrCode = showsQrCode ? console.secretErr() : null;
         Outcome<NewDevice> outcome =
                 IfNeeded.call(
                         arguments,
@@ -91,20 +96,16 @@ final class DeviceCommand {
                         Routes.ADD_DEVICE_IF_NEEDED,
                         request);
         NewDevice added = outcome.get();
-        console.out()
-                .print(
-                        arguments.has(Option.JSON)
-                                ? outcome.jsonText() + "\n"
-                                : added.configuration());
-        if (console.out().checkError() && !outcome.isUnchanged()) {
+        out.print(arguments.has(Option.JSON) ? outcome.jsonText() + "\n" : added.configuration());
+        if (out.checkError() && !outcome.isUnchanged()) {
             DeviceStatus _ = console.client().removeDevice(new DeviceRef(added.device().name()));
             throw new IOException("the file could not be written, so the device was not added");
         }
         if (arguments.has(Option.JSON)) {
             return;
         }
-        if (request.publicKey() == null && console.isTerminal()) {
-            printQrCode(added.configuration(), console);
+        if (qrCode != null) {
+            printQrCode(added.configuration(), qrCode);
         }
         DeviceStatus device = added.device();
         console.err()
@@ -121,13 +122,13 @@ final class DeviceCommand {
     }
 
     /// In UTF-8 whatever the locale, which is often unset under sudo.
-    private static void printQrCode(String configuration, Console console) {
+    private static void printQrCode(String configuration, PrintStream to) {
         String picture = TerminalQrCode.of(configuration);
         String text =
                 picture == null
                         ? "The file is too long for a QR code; use a shorter --endpoint.\n"
                         : picture;
-        console.err().writeBytes(("\n" + text + "\n").getBytes(StandardCharsets.UTF_8));
+        to.writeBytes(("\n" + text + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private static void list(Arguments arguments, Console console)

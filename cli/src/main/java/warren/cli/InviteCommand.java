@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +64,7 @@ final class InviteCommand {
         if (dial != null && uses > 1) {
             throw new UsageException("--dial admits one node, so omit --uses");
         }
+        PrintStream out = console.secretOut();
         EntryPointWarnings.warnOfFailedListener(console);
         InvitationDetail detail =
                 dial == null
@@ -75,7 +77,7 @@ final class InviteCommand {
                                 Routes.CREATE_DIALED_INVITATION,
                                 new DialRequest(dial, ttl.toSeconds()));
         if (arguments.has(Option.JSON)) {
-            console.out().println(detail.jsonText());
+            out.println(detail.jsonText());
             return;
         }
         detail.warnings().forEach(warning -> console.errors().paragraph("note: ", warning));
@@ -84,7 +86,7 @@ final class InviteCommand {
                 .printf(
                         "Invitation %s admits %s until %s.%n",
                         created.id(), uses == 1 ? "one node" : uses + " nodes", created.expires());
-        console.out().println(created.invitation());
+        out.println(created.invitation());
     }
 
     private static void list(Arguments arguments, Console console)

@@ -31,7 +31,8 @@ final class SecretCommand {
     }
 
     /// Needs neither an agent nor root.
-    private static int generate(Arguments arguments, Console console) throws UsageException {
+    private static int generate(Arguments arguments, Console console)
+            throws IOException, UsageException {
         if (arguments.has(SecretProgress.TIMEOUT)) {
             throw new UsageException("generate takes no --timeout");
         }
@@ -39,7 +40,7 @@ final class SecretCommand {
         new SecureRandom().nextBytes(bytes);
         String secret = Base64.getEncoder().encodeToString(bytes);
         // Base64 needs no escapes in JSON.
-        console.out()
+        console.secretOut()
                 .println(arguments.has(Option.JSON) ? "{\"secret\":\"" + secret + "\"}" : secret);
         return Exit.DONE;
     }

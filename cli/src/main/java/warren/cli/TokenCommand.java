@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.List;
 import warren.control.Token;
 
@@ -18,8 +19,9 @@ final class TokenCommand {
     private TokenCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
+        PrintStream out = console.secretOut();
         Token token = console.client().token();
-        console.out().println(arguments.has(Option.JSON) ? token.jsonText() : token.token());
+        out.println(arguments.has(Option.JSON) ? token.jsonText() : token.token());
         return Exit.DONE;
     }
 }

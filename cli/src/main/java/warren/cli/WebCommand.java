@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import warren.cli.web.WebServer;
@@ -31,14 +32,15 @@ final class WebCommand {
     private static int run(Arguments arguments, Console console)
             throws IOException, UsageException {
         int port = arguments.number(PORT, DEFAULT_PORT, 0, 65535);
+        PrintStream out = console.secretOut(); // the URL contains the page's key
         AgentClient agent = console.agent();
         NodeStatus node = agent.call(Routes.STATUS).status().node();
         if (node == null) {
             throw new IOException("this node is not in a cluster; see `warren status`");
         }
         try (WebServer server = new WebServer(agent, node, port)) {
-            console.out().println(server.url());
-            console.out().flush();
+            out.println(server.url());
+            out.flush();
             console.err()
                     .printf(
                             "Open this URL in a browser. Ctrl-C stops the server.%n"
