@@ -51,6 +51,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `key-age`         | when that key was created                   | reconcile loop          |
 /// | `secrets`         | the cluster secrets and the evictions       | init, join, gossip loop |
 /// | `secret-age`      | the age of the newest secret                | secret rotation loop    |
+/// | `secret-lifetime` | how long the secret file admits nodes       | init, join, state loop  |
 /// | `node.json`       | name, endpoints, seeds, subnets, timeout    | init, join, trust       |
 /// | `records`         | cluster descriptor, all records and states  | gossip loop             |
 /// | `absences`        | departed members, and since when            | gossip loop             |
@@ -103,6 +104,7 @@ public final class NodeFiles {
     public static final String KEY_AGE = "key-age";
     public static final String SECRETS = "secrets";
     public static final String SECRET_AGE = "secret-age";
+    public static final String SECRET_LIFETIME = "secret-lifetime";
     public static final String SETTINGS = "node.json";
     public static final String RECORDS = "records";
     public static final String ABSENCES = "absences";
@@ -400,6 +402,7 @@ public final class NodeFiles {
                         KEY_AGE,
                         SECRETS,
                         SECRET_AGE,
+                        SECRET_LIFETIME,
                         SETTINGS,
                         ADDRESSES,
                         ABSENCES,

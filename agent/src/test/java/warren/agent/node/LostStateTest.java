@@ -225,6 +225,8 @@ class LostStateTest {
             case "entry-points" ->
                     Files.writeString(a.file(name), b.saved().own().id() + " wss://b.example\n");
             case "absences" -> Files.writeString(a.file(name), "0".repeat(20) + " 4 DROPPED 1\n");
+            case "secret-lifetime" ->
+                    Files.writeString(a.file(name), "3600 0 0 " + a.saved().own().id() + "\n");
             case "flat-overlay" -> Files.writeString(a.file(name), cluster + "\n");
             case "key-owners" ->
                     files.saveKeyOwners(
