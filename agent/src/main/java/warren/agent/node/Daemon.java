@@ -111,6 +111,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
 
     /// Resumes the node if this machine was one, and starts the check of the state directory.
     public void start() {
+        settings.protectPassword();
         settings.findings().forEach(it -> LOG.log(Level.WARNING, "{0}", it.line()));
         tryToResume();
         metricsListener.open();

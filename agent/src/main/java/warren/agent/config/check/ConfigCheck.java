@@ -103,6 +103,12 @@ public final class ConfigCheck {
                 .toList();
     }
 
+    /// Whether a `proxy` line has credentials, even if a later line overrides it.
+    boolean hasPassword() {
+        return file.assignmentsOf(Settings.PROXY.name()).stream()
+                .anyMatch(it -> it.value().contains("@"));
+    }
+
     SettingValues values() {
         return values;
     }

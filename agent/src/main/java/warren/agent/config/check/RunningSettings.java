@@ -35,6 +35,11 @@ public final class RunningSettings {
         this.atStart = ConfigCheck.read(file, false);
     }
 
+    /// Gives the file mode 600 if other users could read a password in it.
+    public void protectPassword() {
+        PasswordFile.makePrivate(file, atStart);
+    }
+
     public SettingsReport report() {
         ConfigCheck now = readAgain();
         SettingValues running = running();
@@ -70,6 +75,10 @@ public final class RunningSettings {
         }
         if (all.size() > shown.size()) {
             shown.add(shown.removeLast().because("`warren config check` lists further problems"));
+        }
+        Diagnosis password = PasswordFile.problem(file, now);
+        if (password != null) {
+            shown.add(password);
         }
         return shown;
     }

@@ -3,6 +3,7 @@ package warren.agent.config.check;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import warren.agent.config.AgentConfig;
 import warren.control.api.Diagnosis;
@@ -24,10 +25,14 @@ public final class SettingSamples {
                         "tunnel = kernel",
                         "websocket-url = wss://host-a.example.com");
         try {
-            return ConfigCheck.parse(AgentConfig.FILE.toString(), lines)
-                    .withoutKernelWireguard()
-                    .report()
-                    .diagnoses();
+            List<Diagnosis> all =
+                    new ArrayList<>(
+                            ConfigCheck.parse(AgentConfig.FILE.toString(), lines)
+                                    .withoutKernelWireguard()
+                                    .report()
+                                    .diagnoses());
+            all.add(PasswordFile.readable(AgentConfig.FILE));
+            return all;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
