@@ -3,7 +3,8 @@
 # docs/guides/automation.md. Replace the three placeholders below: the secret, which is the same on all hosts,
 # the URL of a published release, and the address of the first host, which is empty on that host itself.
 #
-# User data stays readable, so run `warren secret rotate` once all hosts have joined.
+# User data stays readable, so the secret admits hosts for only one hour after `warren init`. Hosts that come
+# later need an invitation. If yours take longer, add an option such as `--rotate-after 6h` to `warren init`.
 write_files:
   - path: /etc/warren-secret
     permissions: "0600"

@@ -7,6 +7,8 @@ import java.util.Base64;
 import java.util.List;
 import warren.control.NodeRef;
 import warren.control.SecretStatus;
+import warren.control.api.Routes;
+import warren.control.api.SecretFileStatus;
 
 /// `warren secret generate`, `rotate` and `status`.
 final class SecretCommand {
@@ -88,6 +90,17 @@ final class SecretCommand {
                 String.join(", ", status.evicted().stream().map(SecretCommand::name).toList()));
         SecretStatus.Schedule schedule = status.schedule();
         facts.add("rotation", schedule == null ? "not scheduled on this node" : describe(schedule));
+        SecretFileStatus file =
+                status.epoch() == 1 ? StatusExtras.ask(console, Routes.SECRET_FILE) : null;
+        if (file != null && file.admitsNodes()) {
+            Long seconds = file.expiresInSeconds();
+            facts.add(
+                    "secret file",
+                    "admits nodes "
+                            + (seconds == null
+                                    ? "until the next rotation"
+                                    : "for another " + Quantity.age(seconds)));
+        }
         facts.print(console.out());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest;
 
+import warren.lab.Await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,6 +65,36 @@ final class UnattendedClusterTest {
             CloudInitFile.awaitSuccess(CloudInitFile.read("image.yaml").start(image));
         }
         assertEquals("", image.machine().sh("find /var/lib/warren -type f"));
+    }
+
+    @Test
+    void aRedirectedSecretIsPrivateAndExpires() {
+        List<WarrenNode> nodes = hosts(internet, 2);
+        WarrenNode first = nodes.getFirst();
+        WarrenNode late = nodes.getLast();
+        nodes.forEach(WarrenNode::startAgent);
+        String script =
+                """
+                set -e; umask 022; mkdir /run/out; cd /run/out
+                WARREN secret generate >secret
+                WARREN init --secret-file secret --rotate-after 1s >/dev/null
+                WARREN invite >invitation
+                WARREN device add laptop >laptop.conf
+                stat -c %a secret invitation laptop.conf
+                """;
+        Machine machine = first.machine();
+        assertEquals("600\n600\n600\n", machine.sh(script.replace("WARREN", Dist.launcher())));
+        Await.until(
+                "the file expires",
+                () -> !first.warren("secret", "status").orFail().out().contains("admits nodes"));
+
+        String secret = machine.sh("cat /run/out/secret");
+        assertFails(
+                "invitation",
+                late.warrenReading(secret, "join", "--secret-file", "-", "--via", "10.9.0.2"));
+        late.warrenReading(machine.sh("cat /run/out/invitation"), "join", "-").orFail();
+        first.awaitAlivePeers(1);
+        assertEquals(2, late.ask(ControlClient::secret).epoch());
     }
 
     @Test

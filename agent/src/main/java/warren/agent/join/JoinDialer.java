@@ -11,6 +11,7 @@ import warren.agent.join.JoinAddress.Target;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinStep;
+import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeRecord;
@@ -45,7 +46,12 @@ public record JoinDialer(
     /// A member's answer, and where it was reached.
     ///
     /// @param responder see [JoinAddress.Target#address]
-    public record Welcome(JoinStep.Joined joined, JoinAddress at, @Nullable IpAddress responder) {}
+    /// @param lifetime see [JoinInitiator#secretLifetime]
+    public record Welcome(
+            JoinStep.Joined joined,
+            JoinAddress at,
+            @Nullable IpAddress responder,
+            @Nullable SecretLifetime lifetime) {}
 
     /// No member admitted this node. The message gives the reason of each seed.
     public static final class NotJoinedException extends IOException {
@@ -141,7 +147,7 @@ public record JoinDialer(
                 initiator.showNewerRecord(newerRecord);
             }
             JoinStep.Joined joined = runExchange(connection, initiator);
-            return new Welcome(joined, seed, target.address());
+            return new Welcome(joined, seed, target.address(), initiator.secretLifetime());
         }
     }
 

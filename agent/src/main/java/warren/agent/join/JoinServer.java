@@ -31,16 +31,17 @@ import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
 import warren.cluster.join.JoinToken;
 import warren.cluster.join.Redemption;
+import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.control.NodeRef;
-import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
 import warren.control.api.RefusalDetail;
 import warren.net.IpAddress;
@@ -62,6 +63,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     private final Supplier<@Nullable Diagnosis> exclusion;
     private final MemberListener listener;
     private final InvitationIssuer invitations;
+    private final SecretFileExpiry secretFile;
 
     /// Evicted nodes that proved their identity, and when.
     private final Map<NodeId, Long> evictedCallers = new ConcurrentHashMap<>();
@@ -81,13 +83,15 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
             GossipLoop gossip,
             Supplier<@Nullable Diagnosis> exclusion,
             MemberListener listener,
-            InvitationIssuer invitations) {
+            InvitationIssuer invitations,
+            SecretFileExpiry secretFile) {
         this.host = host;
         this.node = node;
         this.gossip = gossip;
         this.exclusion = exclusion;
         this.listener = listener;
         this.invitations = invitations;
+        this.secretFile = secretFile;
     }
 
     /// Opens the join port unless it is open. The node also runs without it: another program may
@@ -137,7 +141,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     /// members, so that it still works if one seed is dead.
     ///
     /// @param fallbacks addresses that no record advertises, listed last
-    public JoinToken token(List<HostPort> fallbacks) throws RefusedException {
+    public JoinToken token(List<HostPort> fallbacks) throws IOException {
         Diagnosis reason = exclusion.get();
         if (reason != null) {
             throw Refusal.withContext("no token: ", reason);
@@ -154,6 +158,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
                     .fix("advertise an address with `warren endpoint --set HOST`")
                     .exception();
         }
+        secretFile.rotateIfRefused();
         return new JoinToken(
                 node.cluster().id(),
                 gossip.keyring().newest().secret(),
@@ -173,9 +178,28 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
                         node.identity(),
                         this,
                         host.random());
-        responder.redeemWith(invitations);
+        responder.redeemWith(this::redeem);
         responder.exchangeEpochsWith(gossip.peerEpochs());
         return responder;
+    }
+
+    private Redemption redeem(InvitationId id, NodeId holder) {
+        try {
+            secretFile.rotateIfRefused();
+        } catch (IOException _) { // `status` reports the cause
+            return Redemption.Denied.NOT_SAVED;
+        }
+        return invitations.redeem(id, holder);
+    }
+
+    @Override
+    public boolean admitsNewNodes(ClusterSecret newest) {
+        return !secretFile.refuses(newest);
+    }
+
+    @Override
+    public @Nullable SecretLifetime secretLifetime() {
+        return secretFile.lifetime();
     }
 
     @Override

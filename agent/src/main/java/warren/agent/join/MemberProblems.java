@@ -114,12 +114,22 @@ final class MemberProblems {
                 .of("this host may have created a second cluster by mistake")
                 .because(
                         "an unknown node has asked for a member of its cluster at this address in the last five minutes")
+                .because("this host therefore admits no nodes with the secret file")
                 .fix(
                         "if this host replaces that member, reset it and any nodes that have joined it,"
                                 + " and paste an invitation from the other cluster",
                         "warren leave && warren join -")
                 .fix(
                         "to keep both clusters, run `warren forget` for the old member in the other cluster");
+    }
+
+    static Diagnosis secretFileValid() {
+        return ProblemCode.SECRET_FILE_VALID
+                .of("the secret file that created this cluster still admits nodes")
+                .because("anyone who can read a copy, for example in a VM's user data, can join")
+                .fix(
+                        "rotate the secret on any member, and add further hosts with invitations",
+                        "warren secret rotate");
     }
 
     static Diagnosis stillRunning(NodeRef evicted) {

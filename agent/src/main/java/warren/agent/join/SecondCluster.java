@@ -2,22 +2,20 @@
 package warren.agent.join;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import warren.agent.member.GossipLoop;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.PresetSecret;
 import warren.cluster.secret.ClusterSecret;
-import warren.control.api.Diagnosis;
 
 /// Notices that a rebuilt first host has run `init --secret-file` again, while its old cluster
 /// lives on. The old members then ask for their peer at this address. Anyone can imitate that, so
-/// the report ends when the new cluster is clearly wanted: it has other members, and has rotated
-/// its secret.
-public record SecondCluster(SavedNode node, GossipLoop gossip) {
-    public @Nullable Diagnosis problem() {
-        return gossip.peerEpochs().isSoughtByUnknownNode() && hasRunInit() && isUnconfirmed()
-                ? MemberProblems.secondCluster()
-                : null;
+/// the report ends when the new cluster is clearly wanted: it has other members, and someone
+/// has rotated its secret on purpose.
+///
+/// @param expires whether the first rotation happens automatically, and so confirms nothing
+record SecondCluster(SavedNode node, GossipLoop gossip, boolean expires) {
+    boolean isSuspected() {
+        return gossip.peerEpochs().isSoughtByUnknownNode() && hasRunInit() && isUnconfirmed();
     }
 
     /// A cluster is named after its first node. A later node of that name has the address at which
@@ -29,7 +27,7 @@ public record SecondCluster(SavedNode node, GossipLoop gossip) {
 
     private boolean isUnconfirmed() {
         List<ClusterSecret> secrets = gossip.keyring().secrets();
-        return (secrets.size() == 1 || gossip.view().listed().isEmpty())
+        return (secrets.size() <= (expires ? 2 : 1) || gossip.view().listed().isEmpty())
                 && secrets.stream()
                         .anyMatch(it -> PresetSecret.hasCreated(it, node.cluster().id()));
     }

@@ -51,11 +51,11 @@ public final class SecretReplica {
 
     /// Rotates unless the secret with this tag has been replaced, even by one that is not saved
     /// yet. May be called from any thread.
-    void rotateIfNewest(int tag) throws IOException {
+    public void rotateIfNewest(int tag) throws IOException {
         loop.run(
                 () -> {
                     if (gossip.epochs().getFirst().tag() == tag) {
-                        LOG.log(Level.INFO, "rotating the cluster secret on schedule");
+                        LOG.log(Level.INFO, "rotating the cluster secret automatically");
                         rotate();
                     }
                 });

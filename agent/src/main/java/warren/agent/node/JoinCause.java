@@ -130,8 +130,9 @@ final class JoinCause {
                                         .fix("try again")
                                         .asRetryable();
                         case SECRET_FILE ->
-                                RefusalDetail.of(
-                                                "the cluster has rotated its secret, so the secret file admits no more nodes")
+                                RefusalDetail.of("the secret file admits no more nodes")
+                                        .because(
+                                                "the file has expired, the cluster has rotated its secret, or the member reports `second-cluster`")
                                         .fix(NEW_INVITATION);
                     };
             default -> denial;

@@ -16,7 +16,7 @@ import warren.agent.invitation.InvitationDialer;
 import warren.agent.invitation.Invitations;
 import warren.agent.join.JoinServer;
 import warren.agent.join.PendingPeerDialer;
-import warren.agent.join.SecondCluster;
+import warren.agent.join.SecretFileExpiry;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MemberListener;
 import warren.agent.reconcile.RecordPublisher;
@@ -27,10 +27,11 @@ import warren.control.Token;
 import warren.control.api.Diagnosis;
 import warren.control.api.Routes;
 
-/// Lets other nodes join through this node, with a token or an invitation.
+/// Lets other nodes join through this node, with a token, an invitation or a secret file.
 final class JoinFeature implements Feature {
     final Invitations invitations;
     final JoinServer server;
+    final SecretFileExpiry secretFile;
     private final NodeCore core;
     private final RecordPublisher publisher;
     private final PendingPeerDialer pendingDialer;
@@ -46,16 +47,20 @@ final class JoinFeature implements Feature {
         pendingDialer = new PendingPeerDialer(host, gossip, core.rejoiner());
         var dialer = new InvitationDialer(core, this::dialHolder, rejoin::connectTo);
         invitations = new Invitations(core, publisher::localSeeds, dialer);
-        server = new JoinServer(host, core.saved(), gossip, exclusion, listener, invitations);
+        secretFile = new SecretFileExpiry(host, core.saved(), core.files().directory(), gossip);
+        server =
+                new JoinServer(
+                        host, core.saved(), gossip, exclusion, listener, invitations, secretFile);
     }
 
     @Override
     public void register(Registry registry) {
         invitations.register(registry);
         registry.addRoute(Routes.TOKEN, _ -> new Token(token().encode()));
+        registry.addRoute(Routes.SECRET_FILE, _ -> secretFile.status());
         registry.addFindings(Check.MEMBER, () -> DuplicateNodes.sameName(core.gossip().view()));
         registry.addFindings(Check.MEMBER, server::problems);
-        registry.addFinding(Check.MEMBER, new SecondCluster(core.saved(), core.gossip())::problem);
+        registry.addFinding(Check.MEMBER, secretFile::problem);
         registry.addFindings(Check.MEMBER, pendingDialer::problems);
     }
 
@@ -70,10 +75,12 @@ final class JoinFeature implements Feature {
         return server.token(fallbacks);
     }
 
-    /// Expires invitations, reopens the join port, and dials the holders of invitations and the
+    /// Expires invitations and the secret file, reopens the join port, and dials the holders of
+    /// invitations and the
     /// peers that have yet to migrate.
     void poll() {
         invitations.poll();
+        secretFile.poll();
         server.open(core.config().joinPort());
         invitations.dialHolders();
         pendingDialer.poll();

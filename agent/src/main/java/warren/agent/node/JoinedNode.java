@@ -206,6 +206,7 @@ final class JoinedNode implements AutoCloseable {
         components.cni.leave();
         components.dataPlane.attachments.detachAll(attached.stream().map(Container::name).toList());
         components.secretRotator.stop();
+        components.joins.secretFile.stop();
         boolean reached = !hasPeers() || awaitContact() || core.rejoiner().isDenied();
         components.gossip.leave();
         core.host().await(() -> false, LEAVE_NANOS, LEAVE_NANOS);

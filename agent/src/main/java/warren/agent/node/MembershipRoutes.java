@@ -3,12 +3,16 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.api.RouteTable;
 import warren.agent.join.SecretFile;
+import warren.agent.join.SecretFileExpiry;
 import warren.agent.problem.Refusal;
 import warren.agent.store.NodeSettings;
+import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
@@ -17,6 +21,7 @@ import warren.control.Membership;
 import warren.control.RefusedException;
 import warren.control.api.JoinOptions;
 import warren.control.api.Outcome;
+import warren.control.api.RefusalDetail;
 import warren.control.api.Routes;
 import warren.control.api.SecretInitRequest;
 
@@ -27,9 +32,9 @@ record MembershipRoutes(Daemon daemon) {
         routes.add(Routes.INIT, daemon::init);
         routes.add(
                 Routes.INIT_IF_NEEDED, request -> daemon.withoutRival(() -> initIfNeeded(request)));
-        routes.add(
-                Routes.INIT_WITH_SECRET,
-                request -> daemon.withoutRival(() -> initWithSecret(request)));
+        for (var route : List.of(Routes.INIT_WITH_SECRET, Routes.INIT_WITH_EXPIRING_SECRET)) {
+            routes.add(route, request -> daemon.withoutRival(() -> initWithSecret(request)));
+        }
         routes.add(Routes.JOIN, request -> join(new JoinOptions(request, null), false));
         routes.add(
                 Routes.JOIN_EPHEMERAL,
@@ -47,13 +52,49 @@ record MembershipRoutes(Daemon daemon) {
     }
 
     private Outcome<Membership> initWithSecret(SecretInitRequest request) throws IOException {
+        Duration limit = lifetime(request);
         JoinedNode node = daemon.node();
         if (node != null
                 && SecretFile.hasCreated(request.secret(), node.components().core.cluster().id())) {
+            if (request.neverRotate() || request.rotateAfterSeconds() != null) {
+                requireLimit(node.components().joins.secretFile, limit);
+            }
             return confirm(node, request.init());
         }
         ClusterSecret secret = SecretFile.parse(request.secret());
-        return Outcome.changed(daemon.createNode(maker -> maker.first(request.init(), secret)));
+        return Outcome.changed(
+                daemon.createNode(maker -> maker.first(request.init(), secret, limit)));
+    }
+
+    /// Null if the secret file does not expire.
+    private static @Nullable Duration lifetime(SecretInitRequest request) throws RefusedException {
+        Long seconds = request.rotateAfterSeconds();
+        if (seconds == null) {
+            return request.neverRotate() ? null : SecretInitRequest.DEFAULT_LIFETIME;
+        }
+        long most = SecretInitRequest.MAX_LIFETIME.toSeconds();
+        if (request.neverRotate() || seconds < 1 || seconds > most) {
+            throw Refusal.of(
+                    "give either neverRotate, or rotateAfterSeconds from 1 to " + most, null);
+        }
+        return Duration.ofSeconds(seconds);
+    }
+
+    /// A repeated `init` cannot change the limit, so it fails while the file admits nodes under
+    /// another one.
+    private static void requireLimit(SecretFileExpiry file, @Nullable Duration wanted)
+            throws RefusedException {
+        SecretLifetime lifetime = file.lifetime();
+        if (file.status().admitsNodes()
+                && !Objects.equals(wanted, lifetime == null ? null : lifetime.limit())) {
+            throw RefusalDetail.of(
+                            "this cluster was created with another --rotate-after, which cannot be changed")
+                    .fix("omit --rotate-after")
+                    .fix(
+                            "to make the secret file invalid now, rotate the secret on any member",
+                            "warren secret rotate")
+                    .exception();
+        }
     }
 
     private static Outcome<Membership> confirm(JoinedNode node, InitRequest request)

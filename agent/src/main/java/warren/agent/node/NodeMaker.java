@@ -14,6 +14,7 @@ import warren.agent.host.Host;
 import warren.agent.invitation.Redeemer;
 import warren.agent.join.JoinDialer;
 import warren.agent.join.SecretFile;
+import warren.agent.join.SecretLifetimeFile;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.RangeCheck;
@@ -31,6 +32,7 @@ import warren.cluster.join.Invitation;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinToken;
 import warren.cluster.join.PresetSecret;
+import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.HostPort;
@@ -101,6 +103,23 @@ final class NodeMaker {
     ///
     /// @param welcome the answer of the member that admitted it; null for the first node
     record NewNode(SavedNode node, JoinDialer.@Nullable Welcome welcome) {}
+
+    /// The first node of a cluster that is created with a secret file.
+    ///
+    /// @param limit how long the file admits nodes; null for no limit
+    NewNode first(InitRequest request, ClusterSecret preset, @Nullable Duration limit)
+            throws IOException {
+        NewNode created = first(request, preset);
+        saveLifetime(created.node().identity(), new SecretLifetime(limit, Duration.ZERO));
+        return created;
+    }
+
+    private void saveLifetime(Identity identity, @Nullable SecretLifetime lifetime)
+            throws IOException {
+        if (lifetime != null) {
+            new SecretLifetimeFile(files.directory(), identity.id()).save(lifetime, host.instant());
+        }
+    }
 
     /// @param preset null to generate the secret
     NewNode first(InitRequest request, @Nullable ClusterSecret preset) throws IOException {
@@ -226,6 +245,7 @@ final class NodeMaker {
                         settings.forgetAfter());
         files.saveKeys(keys.identity, keys.tunnelKey, id, List.of(secret), settings);
         JoinDialer.Welcome welcome = join(credentials, keys.identity, record);
+        saveLifetime(keys.identity, welcome.lifetime());
         ClusterDescriptor cluster = welcome.joined().cluster();
         NodeId self = keys.identity.id();
         List<KnownNode> others =

@@ -66,7 +66,15 @@ class JoinBurstTest {
                         member,
                         directory,
                         ignoring,
-                        it -> new JoinServer(host, member, it, () -> null, ignoring, this::decide));
+                        it ->
+                                new JoinServer(
+                                        host,
+                                        member,
+                                        it,
+                                        () -> null,
+                                        ignoring,
+                                        this::decide,
+                                        LoopbackMember.secretFile(host, member, directory, it)));
     }
 
     private Redemption decide(InvitationId id, NodeId holder) {

@@ -316,7 +316,8 @@ class JoinTest {
                 gossip,
                 () -> isMember ? null : MemberProblems.denied(JoinFailure.EVICTED),
                 new Recorder(),
-                (_, _) -> Redemption.Denied.NOT_FOUND);
+                (_, _) -> Redemption.Denied.NOT_FOUND,
+                LoopbackMember.secretFile(host, member, directory, gossip));
     }
 
     /// Records which nodes were installed.

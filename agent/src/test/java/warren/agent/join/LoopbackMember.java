@@ -3,6 +3,7 @@ package warren.agent.join;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.function.Function;
@@ -44,5 +45,14 @@ record LoopbackMember(GossipLoop gossip, Closeable listener, HostPort seed) impl
     public void close() throws IOException {
         listener.close();
         gossip.stop();
+    }
+
+    static SecretFileExpiry secretFile(
+            Host host, SavedNode node, Path directory, GossipLoop gossip) {
+        try {
+            return new SecretFileExpiry(host, node, StateDirectory.open(directory), gossip);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -30,6 +30,7 @@ public final class MemberSamples {
                         new IOException(
                                 "cannot listen for joins on TCP 51820: Address already in use")),
                 MemberProblems.secondCluster(),
+                MemberProblems.secretFileValid(),
                 MemberProblems.stillRunning(b),
                 MemberProblems.pending(b, List.of(at), null),
                 MemberProblems.pending(

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import java.nio.file.Files;
+import warren.agent.store.NodeFiles;
+import warren.control.InviteRequest;
+import warren.control.api.SecretFileStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -63,6 +67,16 @@ final class SecretFileTest {
     }
 
     @CanIgnoreReturnValue
+    private Outcome<Membership> init(Agents.Agent agent, Long seconds, boolean never)
+            throws IOException {
+        var request = new InitRequest(agent.name(), null, List.of());
+        return agent.daemon()
+                .call(
+                        Routes.INIT_WITH_EXPIRING_SECRET,
+                        new SecretInitRequest(request, secret, seconds, never));
+    }
+
+    @CanIgnoreReturnValue
     private static Outcome<Membership> join(Agents.Agent agent, String secret, Agents.Agent via)
             throws IOException {
         var request =
@@ -73,6 +87,16 @@ final class SecretFileTest {
 
     private List<Agents.Agent> cluster(int size) throws IOException {
         init(agents.new Agent("n0"), secret);
+        return grow(size);
+    }
+
+    /// A cluster whose file expires after five minutes.
+    private List<Agents.Agent> shortLived(int size) throws IOException {
+        init(agents.new Agent("n0"), 300L, false);
+        return grow(size);
+    }
+
+    private List<Agents.Agent> grow(int size) throws IOException {
         for (int i = 1; i < size; i++) {
             join(agents.new Agent("n" + i), secret, agents.all().getFirst());
         }
@@ -144,8 +168,7 @@ final class SecretFileTest {
         assertEquals(1 + rotations, first.daemon().call(Routes.SECRET).epoch());
         assertOneCluster();
         if (rotations > 0) {
-            assertRefused(
-                    "rotated its secret", () -> join(agents.new Agent("late"), secret, first));
+            assertLateHostIsRefused(first);
         }
     }
 
@@ -180,6 +203,7 @@ final class SecretFileTest {
                     minute < 2 || ProblemCode.SECOND_CLUSTER.isIn(first.diagnoses()),
                     "seed " + seed + ", minute " + minute);
         }
+        assertLateHostIsRefused(first);
         assertTrue(join(member, secret, first).isUnchanged());
         assertEquals(Map.of("n0", "dead", "n1", "alive"), member.peerStates());
         assertEquals(List.of(), first.peers());
@@ -193,12 +217,195 @@ final class SecretFileTest {
     }
 
     @Test
-    void aClusterThatHasRotatedItsSecretIsNoMistake() throws IOException {
-        Agents.Agent first = cluster(2).getFirst();
+    void onlyADeliberateRotationConfirmsASecondCluster() throws IOException {
+        Agents.Agent first = shortLived(2).getFirst();
+        assertEpochAfter(6, 2);
         first.components().gossip.peerEpochs().unknownSender();
         assertTrue(ProblemCode.SECOND_CLUSTER.isIn(first.diagnoses()));
         first.daemon().call(Routes.ROTATE_SECRET);
         assertFalse(ProblemCode.SECOND_CLUSTER.isIn(first.diagnoses()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHostThatSuspectsASecondClusterStillAdmitsOnPurpose(boolean invited) throws IOException {
+        Agents.Agent first = cluster(1).getFirst();
+        first.components().gossip.peerEpochs().unknownSender();
+        assertLateHostIsRefused(first);
+        assertEpochAfter(0, 1);
+
+        add("wanted", first, invited);
+        assertEpochAfter(1, 2);
+        assertLateHostIsRefused(first);
+        assertOneCluster();
+    }
+
+    @Test
+    void theSecretRotatesOnceAfterAnHour() throws IOException {
+        Agents.Agent first = cluster(1).getFirst();
+        assertEpochAfter(58, 1);
+        Agents.Agent second = agents.new Agent("second");
+        join(second, secret, first);
+        assertEquals(100, second.daemon().call(Routes.SECRET_FILE).expiresInSeconds(), 10);
+        assertFalse(ProblemCode.SECRET_FILE_VALID.isIn(second.diagnoses()));
+
+        assertEpochAfter(3, 2);
+        assertLateHostIsRefused(second);
+        add("invited", second, true);
+        assertEpochAfter(65, 2);
+        assertOneCluster();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void theOthersRotateIfTheFirstHostIsGone(int size) throws IOException {
+        List<Agents.Agent> nodes = shortLived(size);
+        nodes.getLast().host().setClock(Duration.ofDays(365).toSeconds());
+        agents.destroy(nodes.getFirst());
+        assertEpochAfter(4, 1);
+        assertEpochAfter(2, 2);
+        assertLateHostIsRefused(nodes.getLast());
+    }
+
+    @Test
+    void theDeadlineSurvivesAClockStepAndRestarts() throws IOException {
+        List<Agents.Agent> nodes = shortLived(2);
+        nodes.getFirst().host().setClock(Duration.ofDays(365).toSeconds());
+        for (int minute = 0; minute < 4; minute++) {
+            assertEpochAfter(1, 1);
+            for (Agents.Agent node : nodes) {
+                node.restart();
+            }
+        }
+        for (Agents.Agent node : nodes) {
+            assertEquals(40, node.daemon().call(Routes.SECRET_FILE).expiresInSeconds(), 8);
+        }
+        assertEpochAfter(2, 2);
+    }
+
+    @Test
+    void aHostThatWasOffAtTheDeadlineRefusesTheFileAtOnce() throws IOException {
+        Agents.Agent first = shortLived(1).getFirst();
+        first.powerOff();
+        agents.pass(Duration.ofMinutes(6));
+        first.restart();
+        assertLateHostIsRefused(first);
+        assertEpochAfter(2, 2);
+    }
+
+    @Test
+    void aHostThatIsCutOffRefusesTheFileAndLocksNobodyOut() throws IOException {
+        List<Agents.Agent> nodes = shortLived(3);
+        Agents.Agent alone = nodes.getLast();
+        agents.cutOff(alone);
+        join(agents.new Agent("meanwhile"), secret, nodes.getFirst());
+        agents.pass(Duration.ofMinutes(8));
+        assertEquals(2, nodes.getFirst().daemon().call(Routes.SECRET).epoch());
+        assertEquals(1, alone.daemon().call(Routes.SECRET).epoch());
+        assertEquals(new SecretFileStatus(false, null), alone.daemon().call(Routes.SECRET_FILE));
+
+        agents.unite();
+        assertEpochAfter(2, 2);
+        assertOneCluster();
+    }
+
+    @Test
+    void bothHalvesOfAPartitionRotateAndThenReunite() throws IOException {
+        shortLived(4);
+        agents.divide();
+        assertEpochAfter(7, 2);
+        agents.unite();
+        assertEpochAfter(2, 2);
+        assertOneCluster();
+    }
+
+    @Test
+    void aManualRotationReplacesTheAutomaticOne() throws IOException {
+        shortLived(2).getLast().daemon().call(Routes.ROTATE_SECRET);
+        assertEpochAfter(7, 2);
+    }
+
+    @Test
+    void neverKeepsTheSecretOnEveryMemberWithoutAProblem() throws IOException {
+        init(agents.new Agent("n0"), null, true);
+        Agents.Agent second = grow(2).getLast();
+        second.host().setClock(Duration.ofDays(30).toSeconds());
+        second.restart();
+        assertEpochAfter(2, 1);
+        assertEquals(new SecretFileStatus(true, null), second.daemon().call(Routes.SECRET_FILE));
+        assertFalse(ProblemCode.SECRET_FILE_VALID.isIn(second.diagnoses()));
+        assertTrue(join(agents.new Agent("late"), secret, second).changed());
+    }
+
+    /// Earlier releases saved no lifetime.
+    @Test
+    void anOlderClusterKeepsItsSecretAndIsReportedUntilItRotates() throws IOException {
+        Agents.Agent first = cluster(1).getFirst();
+        first.daemon().close();
+        Files.delete(first.file(NodeFiles.SECRET_LIFETIME));
+        first.host().setClock(Duration.ofDays(30).toSeconds());
+        first.restart();
+        List<Agents.Agent> nodes = grow(2);
+        assertEpochAfter(2, 1);
+        nodes.forEach(it -> assertTrue(ProblemCode.SECRET_FILE_VALID.isIn(it.diagnoses())));
+        assertRefused("another --rotate-after", () -> init(first, 3600L, false));
+
+        first.daemon().call(Routes.ROTATE_SECRET);
+        assertEpochAfter(1, 2);
+        nodes.forEach(it -> assertFalse(ProblemCode.SECRET_FILE_VALID.isIn(it.diagnoses())));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "3600 0", "3600 9999999999 -999999999999999999 SELF\n"})
+    void aDamagedLifetimeEndsTheFile(String content) throws IOException {
+        Agents.Agent first = cluster(1).getFirst();
+        String self = first.status().node().id();
+        first.daemon().close();
+        Files.writeString(first.file(NodeFiles.SECRET_LIFETIME), content.replace("SELF", self));
+        first.restart();
+        assertLateHostIsRefused(first);
+        assertEpochAfter(2, 2);
+    }
+
+    @Test
+    void aRepeatedInitCannotChangeTheLifetime() throws IOException {
+        Agents.Agent first = shortLived(1).getFirst();
+        assertTrue(init(first, 300L, false).isUnchanged());
+        assertTrue(init(first, secret).isUnchanged());
+        assertRefused("another --rotate-after", () -> init(first, 60L, false));
+        assertRefused("another --rotate-after", () -> init(first, null, true));
+        assertRefused("from 1 to", () -> init(first, 0L, false));
+        assertRefused("either", () -> init(first, 300L, true));
+        assertEpochAfter(6, 2);
+        assertTrue(init(first, 300L, false).isUnchanged());
+    }
+
+    private void add(String name, Agents.Agent member, boolean invited) throws IOException {
+        String credential =
+                invited
+                        ? member.daemon()
+                                .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                                .created()
+                                .invitation()
+                        : member.daemon().call(Routes.TOKEN).token();
+        agents.new Agent(name).join(new JoinRequest(credential, name, List.of()));
+    }
+
+    private void assertLateHostIsRefused(Agents.Agent via) throws IOException {
+        Agents.Agent late = agents.new Agent("late" + random.nextLong(Long.MAX_VALUE));
+        assertRefused("invitation", () -> join(late, secret, via));
+        late.daemon().close();
+        agents.all().remove(late);
+    }
+
+    private void assertEpochAfter(int minutes, int epoch) throws IOException {
+        agents.pass(Duration.ofMinutes(minutes));
+        for (Agents.Agent agent : agents.all()) {
+            assertEquals(
+                    epoch,
+                    agent.daemon().call(Routes.SECRET).epoch(),
+                    agent.name() + ", seed " + seed);
+        }
     }
 
     private String generate() {

@@ -61,6 +61,7 @@ public final class JoinInitiator implements AutoCloseable {
     private State state = State.NEW;
     private JoinMessage.@Nullable Welcome welcome;
     private @Nullable NodeRecord newerRecord;
+    private @Nullable SecretLifetime lifetime;
 
     /// @param host the responder as the user named it, for messages
     /// @param secret not destroyed here
@@ -99,6 +100,12 @@ public final class JoinInitiator implements AutoCloseable {
     /// once signed. Call it before [#start].
     public void showNewerRecord(NodeRecord ofResponder) {
         newerRecord = ofResponder;
+    }
+
+    /// After [JoinStep.Joined]: how long the cluster's secret file admits nodes. Null if the member
+    /// did not say.
+    public @Nullable SecretLifetime secretLifetime() {
+        return lifetime;
     }
 
     /// The first bytes to write. Call it once.
@@ -155,12 +162,19 @@ public final class JoinInitiator implements AutoCloseable {
             case HELLO -> onAnswer(frame, steps);
             case PRESENT, WELCOMED -> {
                 byte[] message = channel.open(frame);
-                onMessage(
-                        message == null ? new JoinMessage.Malformed() : JoinMessage.parse(message),
-                        steps);
+                onMessage(message == null ? new JoinMessage.Malformed() : parse(message), steps);
             }
             case NEW, OVER -> throw new IllegalStateException("no frame is read when " + state);
         }
+    }
+
+    private JoinMessage parse(byte[] message) {
+        JoinMessage.Fields fields = JoinMessage.Fields.ofWelcome(message);
+        if (fields == null) {
+            return JoinMessage.parse(message);
+        }
+        lifetime = fields.lifetime();
+        return fields.welcome();
     }
 
     private void onAnswer(byte[] frame, List<JoinStep> steps) {

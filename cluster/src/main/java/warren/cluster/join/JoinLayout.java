@@ -44,6 +44,9 @@ final class JoinLayout {
     /// In PRESENT: a record of the responder that is newer than the one which the responder uses.
     static final int FIELD_NEWER_RECORD = 7;
 
+    /// In WELCOME: the [SecretLifetime], while the newest secret is that of a secret file.
+    static final int FIELD_LIFETIME = 8;
+
     /// Frame type, version, then an ephemeral key and the tag of an empty payload.
     static final int HANDSHAKE_LENGTH = 2 + 32 + 16;
 

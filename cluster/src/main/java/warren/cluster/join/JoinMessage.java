@@ -242,6 +242,7 @@ public sealed interface JoinMessage {
         private final List<Epoch> epochs = new ArrayList<>();
         private boolean flat;
         private @Nullable NodeRecord newerRecord;
+        private @Nullable SecretLifetime lifetime;
         private boolean failed;
 
         private Fields() {}
@@ -275,6 +276,29 @@ public sealed interface JoinMessage {
             return newerRecord;
         }
 
+        /// Appends [JoinLayout#FIELD_LIFETIME] to a WELCOME message, and wipes the original.
+        static byte[] withLifetime(byte[] welcome, SecretLifetime lifetime) {
+            WireWriter out =
+                    new WireWriter()
+                            .put(welcome)
+                            .field(JoinLayout.FIELD_LIFETIME, lifetime.toBytes());
+            byte[] message = out.toBytes();
+            out.wipe();
+            Arrays.fill(welcome, (byte) 0);
+            return message;
+        }
+
+        /// Null if the message is of another type.
+        static @Nullable Fields ofWelcome(byte[] message) {
+            WireReader in = new WireReader(message);
+            return in.u8() == JoinLayout.MESSAGE_WELCOME ? read(in) : null;
+        }
+
+        /// Null if the message has no valid [JoinLayout#FIELD_LIFETIME].
+        @Nullable SecretLifetime lifetime() {
+            return lifetime;
+        }
+
         JoinMessage present() {
             return failed || record == null || proof == null
                     ? new Malformed()
@@ -303,6 +327,7 @@ public sealed interface JoinMessage {
                         newerRecord = parsed;
                     }
                 }
+                case JoinLayout.FIELD_LIFETIME -> lifetime = SecretLifetime.read(in);
                 case JoinLayout.FIELD_PROOF -> proof = in.take(IdentityKey.SIGNATURE_LENGTH);
                 case JoinLayout.FIELD_CLUSTER -> cluster = descriptor(in);
                 case JoinLayout.FIELD_EPOCHS -> readEpochs(in);

@@ -73,6 +73,16 @@ public final class JoinResponder implements AutoCloseable {
         /// A member holds this record, which our identity has signed. If our own record does not
         /// replace it, publish one that does before the next call of [#known].
         default void supersede(NodeRecord earlier) {}
+
+        /// Whether this secret, which is the newest, admits nodes that are not members yet.
+        default boolean admitsNewNodes(ClusterSecret newest) {
+            return true;
+        }
+
+        /// Null unless the newest secret is that of a secret file, and its lifetime is known.
+        default @Nullable SecretLifetime secretLifetime() {
+            return null;
+        }
     }
 
     private final ClusterId cluster;
@@ -177,6 +187,10 @@ public final class JoinResponder implements AutoCloseable {
         List<KnownNode> known = membership.known();
         byte[] proof = identity.sign(JoinProof.message(JoinLayout.RESPONDER_PROOF, handshakeHash));
         byte[] welcome = JoinMessage.welcome(own(known), proof, membership.descriptor(), epochs);
+        SecretLifetime lifetime = membership.secretLifetime();
+        if (lifetime != null) {
+            welcome = JoinMessage.Fields.withLifetime(welcome, lifetime);
+        }
         return new JoinResponse(channel, welcome, membership.evictions(), known);
     }
 
@@ -345,8 +359,9 @@ public final class JoinResponder implements AutoCloseable {
             fail(JoinFailure.CLOSED, steps);
             return;
         }
-        boolean newest = proved(membership.epochs().getFirst().secret());
-        Denial denial = checkAccess(record.id(), newest);
+        ClusterSecret newest = membership.epochs().getFirst().secret();
+        Denial denial =
+                checkAccess(record.id(), proved(newest) && membership.admitsNewNodes(newest));
         if (denial != null) {
             deny(denial, 0, steps);
             return;
@@ -361,12 +376,12 @@ public final class JoinResponder implements AutoCloseable {
 
     /// Why a node may not have the newest secret; null if it may.
     ///
-    /// @param newest whether the node proved the newest secret, and so need not be a member yet
-    private @Nullable Denial checkAccess(NodeId id, boolean newest) {
+    /// @param mayBeNew whether the node proved a secret that admits nodes which are not members yet
+    private @Nullable Denial checkAccess(NodeId id, boolean mayBeNew) {
         if (membership.isEvicted(id)) {
             return Denial.EVICTED;
         }
-        return newest || membership.isMember(id) ? null : Denial.OUTDATED;
+        return mayBeNew || membership.isMember(id) ? null : Denial.OUTDATED;
     }
 
     private void admit(NodeRecord record, List<KnownNode> known, List<JoinStep> steps) {

@@ -84,6 +84,16 @@ public final class Routes {
                     object(SecretInitRequest.class),
                     outcome(Membership.class),
                     CHANGE_TIMEOUT);
+
+    /// The same as [#INIT_WITH_SECRET], except that an agent which would not rotate the secret
+    /// lacks it.
+    public static final Route<SecretInitRequest, Outcome<Membership>> INIT_WITH_EXPIRING_SECRET =
+            post(
+                    "/v1/init/secret/expiring",
+                    object(SecretInitRequest.class),
+                    outcome(Membership.class),
+                    CHANGE_TIMEOUT);
+
     public static final Route<JoinOptions, Outcome<Membership>> JOIN_WITH_SECRET =
             post(
                     "/v1/join/secret",
@@ -126,6 +136,8 @@ public final class Routes {
 
     public static final Route<Empty, SecretStatus> SECRET =
             get("/v1/secret", object(SecretStatus.class), QUICK);
+    public static final Route<Empty, SecretFileStatus> SECRET_FILE =
+            get("/v1/secret/file", object(SecretFileStatus.class), QUICK);
     public static final Route<Empty, List<LaggingNode>> LAGGING_NODES =
             get("/v1/secret/lagging", array(LaggingNode.class), QUICK);
     public static final Route<Empty, SecretStatus> ROTATE_SECRET =
