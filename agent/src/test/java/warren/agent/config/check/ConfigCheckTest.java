@@ -112,6 +112,7 @@ final class ConfigCheckTest {
         Path file = write("serve = 1, 2~relay = 5~proxy = u:old@h~device-port = 51820");
         var running =
                 new RunningSettings(AgentConfig.load(file).withTunnelPort(7000), file, "kernel");
+        running.protectPassword();
         assertEquals(List.of(), running.findings());
         write("# new~serve = 2, 1~tunnel = auto~port = 8000~proxy = u:new@h~device-port = 51820");
         assertEquals(List.of("relay", "proxy"), running.report().pending());
