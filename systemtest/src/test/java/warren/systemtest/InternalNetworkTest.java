@@ -65,6 +65,28 @@ final class InternalNetworkTest {
     }
 
     @Test
+    void aSecondNetworkGivesExternalAccessInEitherOrder() {
+        node.container("proxy", "10.100.200.4");
+        node.warren("attach", "proxy-front", "--netns", "/run/netns/proxy", "--ifname", "eth1")
+                .orFail();
+        node.warren(
+                        "attach",
+                        "web-back",
+                        "--netns",
+                        "/run/netns/web",
+                        "--ifname",
+                        "eth1",
+                        "--ip",
+                        "10.100.200.5")
+                .orFail();
+
+        for (String container : List.of("proxy", "web")) {
+            List.of("10.9.0.9", "fd09::9", "10.100.200.2")
+                    .forEach(it -> node.awaitPing(container, it));
+        }
+    }
+
+    @Test
     void anInternalNetworkResolvesOnlyContainers() {
         assertNothingLeaves(() -> assertTrue(lookUp("example.com").contains("NXDOMAIN")));
         assertTrue(lookUp("app").contains("10.100.200.3"));

@@ -71,6 +71,8 @@ public final class Containers {
 
     /// When an address was reserved, by the name of a container that is not attached yet.
     private final Map<String, Long> reserved = new HashMap<>();
+    private Predicate<ContainerNetwork> internal = _ -> false;
+
     private OptionalLong hostAddressDue = OptionalLong.empty();
 
     // Whether the files may differ from memory.
@@ -130,6 +132,11 @@ public final class Containers {
     /// See [AddressPlan#avoid].
     public void avoid(Supplier<List<PendingPeer>> peers) {
         plan.avoid(peers);
+    }
+
+    /// Sets the test for networks without external access.
+    public void treatAsInternal(Predicate<ContainerNetwork> test) {
+        internal = test;
     }
 
     /// See [AddressPlan#withhold].
@@ -498,7 +505,11 @@ public final class Containers {
     private void createLink(Container container, int mtu) throws IOException {
         List<IpPrefix> prefixes = network.around(container.address()).prefixes(cluster);
         attacher.attach(
-                container, NodeAddress.container(cluster, container.address()), prefixes, mtu);
+                container,
+                NodeAddress.container(cluster, container.address()),
+                prefixes,
+                internal.test(network.around(container.address())),
+                mtu);
     }
 
     /// Identifies the namespace again, because it may have gone since the address was reserved. If

@@ -42,6 +42,10 @@ public final class VethAttacher implements Attacher {
     /// added later: those networks publish ports, and replies must return through them.
     private static final int PRIORITY = 1024;
 
+    /// An internal network has default routes only so that queries to the host's name servers reach
+    /// the agent's resolver.
+    private static final int INTERNAL_PRIORITY = 2048;
+
     private final Rtnetlink host;
 
     private VethAttacher(Rtnetlink host) {
@@ -68,7 +72,8 @@ public final class VethAttacher implements Attacher {
     }
 
     @Override
-    public void attach(Container container, IpAddress ipv6, List<IpPrefix> network, int mtu)
+    public void attach(
+            Container container, IpAddress ipv6, List<IpPrefix> network, boolean internal, int mtu)
             throws IOException {
         if (container.namespace() == null) {
             detach(container);
@@ -82,7 +87,7 @@ public final class VethAttacher implements Attacher {
             host.linkAdd(pair(container, namespace, mtu));
             try {
                 namespace.run(() -> prepare(container));
-                configure(inside, container, ipv6, network);
+                configure(inside, container, ipv6, network, internal);
             } catch (IOException e) {
                 undo(container, e);
                 throw e;
@@ -125,7 +130,11 @@ public final class VethAttacher implements Attacher {
     /// Routes the container's network through this link, and adds default routes only if it has
     /// none. A container can therefore be on several networks.
     private static void configure(
-            Rtnetlink inside, Container container, IpAddress ipv6, List<IpPrefix> network)
+            Rtnetlink inside,
+            Container container,
+            IpAddress ipv6,
+            List<IpPrefix> network,
+            boolean internal)
             throws IOException {
         Link loopback = inside.link("lo");
         if (loopback != null) {
@@ -141,11 +150,13 @@ public final class VethAttacher implements Attacher {
         inside.addressAdd(LocalSubnet.address(link.index(), ipv6, network.getLast()));
         List<IpPrefix> destinations = new ArrayList<>(network);
         destinations.add(RESOLVER);
-        if (!hasDefaultRoute(inside)) {
-            destinations.addAll(DEFAULT_ROUTES);
-        }
         for (IpPrefix each : destinations) {
-            inside.routeReplace(byGateway(each, link));
+            inside.routeReplace(byGateway(each, link, PRIORITY));
+        }
+        if (!hasDefaultRoute(inside)) {
+            for (IpPrefix each : DEFAULT_ROUTES) {
+                inside.routeReplace(byGateway(each, link, internal ? INTERNAL_PRIORITY : PRIORITY));
+            }
         }
         inside.routeReplace(LocalSubnet.onLink(link.index(), network.getFirst()));
     }
@@ -154,7 +165,11 @@ public final class VethAttacher implements Attacher {
     /// families.
     private static boolean hasDefaultRoute(Rtnetlink inside) throws IOException {
         return routes(inside).stream()
-                .anyMatch(it -> it.type() == Route.Type.UNICAST && it.destination().length() == 0);
+                .anyMatch(
+                        it ->
+                                it.type() == Route.Type.UNICAST
+                                        && it.destination().length() == 0
+                                        && it.priority() != INTERNAL_PRIORITY);
     }
 
     private static List<Route> routes(Rtnetlink inside) throws IOException {
@@ -165,13 +180,13 @@ public final class VethAttacher implements Attacher {
         return all;
     }
 
-    private static Route byGateway(IpPrefix destination, Link link) {
+    private static Route byGateway(IpPrefix destination, Link link, int priority) {
         boolean ipv4 = destination.address().isV4();
         IpAddress gateway = ipv4 ? NodeNetwork.GATEWAY_IPV4 : NodeNetwork.GATEWAY_IPV6;
         return Route.to(destination)
                 .viaOnlink(gateway)
                 .dev(link.index())
-                .priority(PRIORITY)
+                .priority(priority)
                 .build();
     }
 

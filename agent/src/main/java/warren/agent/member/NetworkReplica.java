@@ -17,6 +17,7 @@ import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
 import warren.cluster.network.NetworkEntry.Tombstone;
 import warren.cluster.network.NetworkTable;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeId;
 
 /// This node's copy of the network table, in gossip and on disk. Public methods may be called from
@@ -90,6 +91,11 @@ public final class NetworkReplica {
             refresh();
             asked = true;
         }
+    }
+
+    public boolean isInternal(ContainerNetwork network) {
+        Definition owner = table.owner(network.number());
+        return owner != null && owner.internal();
     }
 
     /// @param changed runs on the gossip loop and must not block

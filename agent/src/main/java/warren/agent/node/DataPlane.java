@@ -85,6 +85,7 @@ final class DataPlane implements Feature {
         containers.setEphemeral(core.saved().settings().forgetAfter() != null);
         containers.useClock(host);
         containers.avoid(gossip::pendingPeers);
+        containers.treatAsInternal(gossip.networks()::isInternal);
         containers.withhold(() -> access.granted(map.get()));
         keyOwners = new KeyOwners(core.files());
 

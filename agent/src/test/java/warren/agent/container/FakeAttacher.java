@@ -78,7 +78,8 @@ public final class FakeAttacher implements Attacher {
     }
 
     @Override
-    public void attach(Container container, IpAddress ipv6, List<IpPrefix> network, int mtu)
+    public void attach(
+            Container container, IpAddress ipv6, List<IpPrefix> network, boolean internal, int mtu)
             throws IOException {
         if (broken) {
             throw new IOException("the kernel says no");

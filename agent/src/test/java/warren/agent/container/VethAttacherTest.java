@@ -54,7 +54,7 @@ class VethAttacherTest {
                 var attacher = host.run(() -> VethAttacher.open());
                 var links = Rtnetlink.open(host)) {
             Container container = container(inside, inside.id());
-            attacher.attach(container, IPV6, NETWORK, 1420);
+            attacher.attach(container, IPV6, NETWORK, false, 1420);
             var end = Objects.requireNonNull(links.link(container.hostInterface()));
             assertFalse(end.up(), end.toString());
             assertEquals("warren", end.alias());
@@ -68,7 +68,7 @@ class VethAttacherTest {
                 var inside = NetworkNamespace.createUnnamed();
                 var attacher = host.run(VethAttacher::open)) {
             Container container = container(inside, inside.id());
-            attacher.attach(container, IPV6, NETWORK, 1420);
+            attacher.attach(container, IPV6, NETWORK, false, 1420);
             assertEquals("3", assignType(host, container.hostInterface()));
             assertEquals("3", assignType(inside, container.interfaceName()));
         }
@@ -102,7 +102,9 @@ class VethAttacherTest {
                 var attacher = host.run(() -> VethAttacher.open());
                 var within = Rtnetlink.open(other)) {
             Container container = container(other, gone.id());
-            assertThrows(IOException.class, () -> attacher.attach(container, IPV6, NETWORK, 1420));
+            assertThrows(
+                    IOException.class,
+                    () -> attacher.attach(container, IPV6, NETWORK, false, 1420));
             assertThrows(IOException.class, () -> attacher.resize(container, 1400));
             assertNull(within.link(Container.INTERFACE));
             assertTrue(within.routes(RouteFilter.all(Family.INET)).isEmpty());
@@ -160,7 +162,7 @@ class VethAttacherTest {
                 var inside = NetworkNamespace.createUnnamed();
                 var attacher = host.run(VethAttacher::open);
                 var within = Rtnetlink.open(inside)) {
-            attacher.attach(container(inside, inside.id()), IPV6, NETWORK, 1420);
+            attacher.attach(container(inside, inside.id()), IPV6, NETWORK, false, 1420);
             assertEquals("eth0", linkTo(within, "169.254.1.1/32"));
             for (Route route : within.routes(RouteFilter.all(Family.INET))) {
                 assertTrue(route.gateway() == null || route.priority() > 100, route.toString());
@@ -191,7 +193,7 @@ class VethAttacherTest {
                 var inside = NetworkNamespace.createUnnamed();
                 var attacher = host.run(VethAttacher::open)) {
             Container container = container(inside, inside.id());
-            attacher.attach(container, IPV6, NETWORK, 1420);
+            attacher.attach(container, IPV6, NETWORK, false, 1420);
             Tool.run(
                     "",
                     "nsenter",
@@ -219,11 +221,11 @@ class VethAttacherTest {
                         "eth1");
         var networks = List.of(IpPrefix.parse("10.100.200.0/24"), IpPrefix.parse("fd22::c800/120"));
         if (separateFirst) {
-            attacher.attach(separate, IpAddress.parse("fd22::c802"), networks, 1420);
+            attacher.attach(separate, IpAddress.parse("fd22::c802"), networks, false, 1420);
         }
-        attacher.attach(container(inside, inside.id()), IPV6, NETWORK, 1420);
+        attacher.attach(container(inside, inside.id()), IPV6, NETWORK, false, 1420);
         if (!separateFirst) {
-            attacher.attach(separate, IpAddress.parse("fd22::c802"), networks, 1420);
+            attacher.attach(separate, IpAddress.parse("fd22::c802"), networks, false, 1420);
         }
     }
 
