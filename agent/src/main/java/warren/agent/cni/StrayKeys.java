@@ -12,6 +12,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.cni.CniException.Code;
 import warren.agent.container.AccessRule;
+import warren.control.text.Spelling;
 
 /// Refuses keys that are meant for Warren and would have no effect, because ignoring them could
 /// leave a container open. Pure.
@@ -54,10 +55,8 @@ final class StrayKeys {
     private static final Pattern BARE_RULE = Pattern.compile("al+ow(s|ed)?");
     private static final Pattern BARE_NETWORK = Pattern.compile("(warren)?(subnets?|internal)");
 
-    /// `warren.allow` without punctuation, and how many typing errors are recognised in it.
+    /// `warren.allow` without punctuation.
     private static final String RULE_LETTERS = "warrenallow";
-
-    private static final int MAX_ERRORS = 2;
 
     private StrayKeys() {}
 
@@ -169,27 +168,11 @@ final class StrayKeys {
         String letters = letters(key);
         return WARREN_PREFIX.matcher(key).matches()
                 || letters.contains(RULE_LETTERS)
-                || isNear(letters, RULE_LETTERS, MAX_ERRORS);
+                || Spelling.resembles(key, AccessRule.OPTION);
     }
 
     private static String letters(String key) {
         return key.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
-    }
-
-    /// Whether at most `errors` insertions, deletions or replacements turn one text into the other.
-    private static boolean isNear(String one, String other, int errors) {
-        if (errors < 0 || Math.abs(one.length() - other.length()) > errors) {
-            return false;
-        }
-        if (one.isEmpty() || other.isEmpty()) {
-            return true;
-        }
-        if (one.charAt(0) == other.charAt(0)) {
-            return isNear(one.substring(1), other.substring(1), errors);
-        }
-        return isNear(one.substring(1), other.substring(1), errors - 1)
-                || isNear(one.substring(1), other, errors - 1)
-                || isNear(one, other.substring(1), errors - 1);
     }
 
     private static void refuse(@Nullable String key, String place) throws CniException {

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.AccessFilters.Permit;
 import warren.agent.firewall.AccessFilters.Target;
 import warren.agent.firewall.NftScript.Hook;
-import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.VxlanDevice;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -116,13 +115,6 @@ final class AccessChains {
 
     /// Fills the only chain that depends on the pending containers. Needs no variables.
     static void addPendingLinks(NftScript script, AccessFilters filters) {
-        if (!filters.pending().isEmpty()) { // see IsolationRules#addForwarding
-            script.add(
-                    PENDING_CHAIN,
-                    "iifname @wr_inside oifname "
-                            + NftScript.quote(NodeNetwork.DOCKER_BRIDGE)
-                            + " ct direction original ct status & dnat != dnat drop");
-        }
         for (Target target : filters.pending()) {
             script.add(
                     PENDING_CHAIN,

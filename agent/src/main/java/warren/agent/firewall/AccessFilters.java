@@ -39,9 +39,8 @@ public record AccessFilters(
         return new AccessFilters(targets, local, quarantined, other.pending);
     }
 
-    /// Changes whenever the filters do. The next agent compares it with the [LoadedRuleset], so the
-    /// names of these records and their components must stay the same across releases.
+    /// Changes whenever the filters do. The next agent compares it with the [LoadedRuleset].
     String digest() {
-        return NameHash.of(toString().replace(", pending=[]", ""), 32); // as in releases without it
+        return NameHash.of(toString(), 32);
     }
 }

@@ -14,7 +14,7 @@ final class IsolationRules {
     /// a way around isolation or access rules. Only connections to published ports cross between
     /// the bridge and the overlay.
     static void addForwarding(
-            NftScript script, NftRuleset.Isolation isolation, boolean accessRules) {
+            NftScript script, NftRuleset.Isolation isolation, boolean containers) {
 
         script.add(
                 Hook.EARLY_FORWARD, "iifname $gwbridge ip daddr $overlay4 jump wr_from_gwbridge");
@@ -27,8 +27,13 @@ final class IsolationRules {
         }
         // Two rules, because `ct status` never matches a packet without a conntrack entry.
         script.add("wr_from_gwbridge", "ct status dnat return\n$refuse");
-        if (accessRules || !isolation.all().isEmpty()) {
-            addNetworks(script, isolation, accessRules);
+        if (containers) {
+            script.add(
+                    Hook.EARLY_FORWARD,
+                    "oifname $gwbridge iifname @wr_inside ct direction original ct status & dnat != dnat $refuse");
+        }
+        if (!isolation.all().isEmpty()) {
+            addNetworks(script, isolation);
         }
     }
 
@@ -37,16 +42,9 @@ final class IsolationRules {
     ///
     /// A node without isolated containers filters too, because the other node's ruleset may have
     /// been flushed.
-    private static void addNetworks(
-            NftScript script, NftRuleset.Isolation isolation, boolean accessRules) {
+    private static void addNetworks(NftScript script, NftRuleset.Isolation isolation) {
         String chain = "wr_isolation";
         script.add(Hook.EARLY_FORWARD, "jump " + chain);
-        if (accessRules || !isolation.here().isEmpty()) {
-            script.add(
-                    chain,
-                    "iifname @wr_inside oifname $gwbridge ct direction original"
-                            + " ct status & dnat != dnat $refuse");
-        }
         for (IpPrefix network : isolation.here()) {
             script.add(chain, between(network, network, network) + " return");
         }

@@ -177,7 +177,7 @@ public record NftRuleset(
         if (ports.webSocketOnly) {
             TransportRules.closeUdp(script);
         }
-        IsolationRules.addForwarding(script, isolation, !access.targets().isEmpty());
+        IsolationRules.addForwarding(script, isolation, !containers.isEmpty());
         TransitRules.add(script, borrowed);
         if (!containers.isEmpty()) {
             rules.addPending();

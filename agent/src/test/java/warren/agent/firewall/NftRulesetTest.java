@@ -14,26 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.firewall.Rulesets.Use;
-import warren.control.text.NameHash;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// The generated text. System tests show what it does to packets.
 class NftRulesetTest {
     private static final String FULL = Rulesets.FULL.text(Set.of());
-
-    @Test
-    void theDigestOfAccessFiltersIsThatOfEarlierReleases() {
-        var permit = new AccessFilters.Permit(null, List.of("tcp"), 80, 81);
-        var target = new AccessFilters.Target("wr0", IpAddress.parse("10.0.0.2"), List.of(permit));
-        String released =
-                "AccessFilters[targets=[Target[link=wr0, address=10.0.0.2, permits=[Permit[sources=null,"
-                        + " protocols=[tcp], firstPort=80, lastPort=81]]]], local=[], quarantined=[]]";
-
-        assertEquals(
-                NameHash.of(released, 32),
-                new AccessFilters(List.of(target), List.of(), List.of()).digest());
-    }
 
     @Test
     void noIdentifierCanBecomeAKeyword() {
@@ -128,7 +114,6 @@ class NftRulesetTest {
     void isolatedNetworksAreFilteredBeforePacketsAreCounted() {
         assertEquals(
                 """
-                iifname @wr_inside oifname "docker_gwbridge" ct direction original ct status & dnat != dnat REFUSE
                 ip saddr 10.100.200.0/24 ip daddr 10.100.200.0/24 return
                 ip6 saddr fd22::a64:c800/120 ip6 daddr fd22::a64:c800/120 return
                 ip saddr 10.100.200.0/24 REFUSE
