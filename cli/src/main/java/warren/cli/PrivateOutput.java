@@ -21,7 +21,7 @@ final class PrivateOutput {
     /// Gives a regular file mode 600. Terminals, pipes and devices stay as they are.
     ///
     /// @param descriptor a link in `/proc/self/fd`, which leads to the open file even after a
-    /// rename
+    ///     rename
     /// @throws RefusedException if other users might still read the file
     static void require(Path descriptor) throws RefusedException {
         try {

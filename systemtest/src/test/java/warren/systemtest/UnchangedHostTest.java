@@ -136,8 +136,8 @@ final class UnchangedHostTest {
         b.awaitPing("office", "fd09::9");
     }
 
-    /// The input chain is what the manual asks of a firewall. The NAT rules are Docker's for `-p
-    /// 53:53`.
+    /// The input chain is what the manual asks of a firewall. The NAT rules are Docker's for
+    /// `-p 53:53`.
     @Test
     void port53StaysFreeAndQueriesPassAFirewallThatKnowsOnlyThatPort() throws IOException {
         b.container("plain", null);

@@ -21,8 +21,8 @@ public interface Attacher extends AutoCloseable {
     ///
     /// @param ipv6 the container's second address
     /// @param network the prefixes of the network that it is on
-    /// @param internal whether that network has no external access, so that any other network
-    ///     gets the default route
+    /// @param internal whether that network has no external access, so that any other network gets
+    ///     the default route
     /// @throws IOException also if the container already has an interface of that name
     void attach(
             Container container, IpAddress ipv6, List<IpPrefix> network, boolean internal, int mtu)

@@ -119,8 +119,7 @@ public final class Containers {
 
     /// Adds the addresses that a rebuilt or outdated plan lacks, and releases those whose container
     /// was never attached because the agent stopped in between. An engine releases its own. The
-    /// first
-    /// full pass saves the result, so that the agent also starts with a full disk.
+    /// first full pass saves the result, so that the agent also starts with a full disk.
     private void matchPlanToContainers() {
         boolean any = false;
         for (Container container : attached.values()) {

@@ -18,8 +18,7 @@ import warren.control.MalformedJsonException;
 /// `rules.json`: the access rules, by the name under which a container's address is allocated. The
 /// copies in `containers.json` cannot replace this file, because Docker gives a rule before the
 /// container is attached, and an older version drops the copies. A pending rule is stored as
-/// `none`,
-/// so that an older version keeps the container closed. Confined to the reconcile loop.
+/// `none`, so that an older version keeps the container closed. Confined to the reconcile loop.
 final class RuleFile {
     private final StateDirectory directory;
     private Map<String, AccessRule> rules;

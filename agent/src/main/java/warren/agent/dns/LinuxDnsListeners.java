@@ -25,8 +25,7 @@ public final class LinuxDnsListeners implements DnsListeners {
     private static final IpAddress LOCALHOST = IpAddress.parse("127.0.0.1");
 
     /// Not 53, which a DNS server on the host may need. The ruleset leads queries for port 53 of
-    /// the
-    /// gateway here.
+    /// the gateway here.
     public static final int HOST_PORT = ContainerDnsRules.PORT;
 
     private final DnsListener.Shared shared;

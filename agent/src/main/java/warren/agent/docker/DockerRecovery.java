@@ -31,8 +31,8 @@ final class DockerRecovery {
     private final OrphanTimer addresses = new OrphanTimer(TimeUnit.MINUTES.toNanos(1));
 
     /// Links that Docker has never described get a longer timeout. After asking for the link,
-    /// Docker can take
-    /// minutes to publish a thousand ports, and lists the container only afterwards.
+    /// Docker can take minutes to publish a thousand ports, and lists the container only
+    /// afterwards.
     private final OrphanTimer links = new OrphanTimer(TimeUnit.HOURS.toNanos(1));
 
     /// Must be created before the driver serves its first call.

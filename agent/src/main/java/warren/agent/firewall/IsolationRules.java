@@ -5,8 +5,8 @@ import java.util.List;
 import warren.agent.firewall.NftScript.Hook;
 import warren.net.IpPrefix;
 
-/// What containers may reach: their own network. Other networks are refused with
-/// an ICMP error, so that clients do not wait for a timeout.
+/// What containers may reach: their own network. Other networks are refused with an ICMP error, so
+/// that clients do not wait for a timeout.
 final class IsolationRules {
     private IsolationRules() {}
 

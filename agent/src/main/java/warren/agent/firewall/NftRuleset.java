@@ -215,8 +215,8 @@ public record NftRuleset(
 
     /// The script that turns the `loaded` table into this one; null unless containers were only
     /// added, or pending rules have changed. It declares the sets again, because for `add element`
-    /// and `delete element` nft first
-    /// reads the sets of all other tables, which may hold large blocklists.
+    /// and `delete element` nft first reads the sets of all other tables, which may hold large
+    /// blocklists.
     @Nullable String updateFrom(NftRuleset loaded) {
         List<SourceFilter> added = new ArrayList<>(containers);
         added.removeAll(new HashSet<>(loaded.containers));

@@ -39,8 +39,8 @@ public interface PacketFilter extends AutoCloseable {
     /// @param rules as `iptables -S` prints them
     void open(List<String> rules) throws IOException;
 
-    /// Looks for changes in legacy iptables, which announces none: the rules of [#open] are gone,
-    /// a new table has appeared, or the [#bypassedChains] have changed.
+    /// Looks for changes in legacy iptables, which announces none: the rules of [#open] are gone, a
+    /// new table has appeared, or the [#bypassedChains] have changed.
     ///
     /// @return whether [#applyRuleset] and [#open] must run again
     boolean pollChanges();

@@ -44,8 +44,8 @@ final class ResolverRules {
         }
     }
 
-    /// A translation to the same port is needed too. It keeps a container that publishes port 53
-    /// on all addresses from getting these queries.
+    /// A translation to the same port is needed too. It keeps a container that publishes port 53 on
+    /// all addresses from getting these queries.
     ///
     /// Devices cannot use the gateway's address, which is link-local.
     private static void addTranslation(NftScript script, NftRuleset.Devices devices, int port) {

@@ -9,8 +9,8 @@ import warren.cluster.secret.ClusterSecret;
 
 /// Notices that a rebuilt first host has run `init --secret-file` again, while its old cluster
 /// lives on. The old members then ask for their peer at this address. Anyone can imitate that, so
-/// the report ends when the new cluster is clearly wanted: it has other members, and someone
-/// has rotated its secret on purpose.
+/// the report ends when the new cluster is clearly wanted: it has other members, and someone has
+/// rotated its secret on purpose.
 ///
 /// @param expires whether the first rotation happens automatically, and so confirms nothing
 record SecondCluster(SavedNode node, GossipLoop gossip, boolean expires) {

@@ -30,11 +30,10 @@ public final class Forwarding {
     private static final int IPV6_FOR_WARREN = 2;
 
     /// What forwards only because of Warren, or is about to. The ruleset must not let the host
-    /// forward
-    /// anything that it did not before.
+    /// forward anything that it did not before.
     ///
     /// @param ipv4 the links that forward IPv4; empty if Docker or the administrator has made the
-    /// host a router
+    ///     host a router
     /// @param ipv6 null unless IPv6 forwarding is on only for Warren
     public record Borrowed(List<String> ipv4, @Nullable Ipv6Exceptions ipv6) {
         public static final Borrowed NONE = new Borrowed(List.of(), null);

@@ -66,8 +66,7 @@ public final class KernelPlan {
     }
 
     /// A higher mode of the reverse path filter may replace the wanted one, so that Warren does not
-    /// compete
-    /// with the host's defaults for new links. Any value but 0 enables forwarding.
+    /// compete with the host's defaults for new links. Any value but 0 enables forwarding.
     private static boolean satisfies(int value, DesiredState.Setting wanted) {
         return switch (wanted.setting()) {
             case IPV4_RP_FILTER, IPV6_FORWARDING -> value >= wanted.value();

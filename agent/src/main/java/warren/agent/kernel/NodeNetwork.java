@@ -202,8 +202,7 @@ public record NodeNetwork(
     }
 
     /// Each direction selects VXLAN or the tunnel separately, so a strict filter would drop
-    /// replies.
-    /// So would the loose filter while the node has no IPv4 address on those links.
+    /// replies. So would the loose filter while the node has no IPv4 address on those links.
     private int peerFilter() {
         return hostAddresses.isEmpty() ? UNFILTERED : LOOSE;
     }

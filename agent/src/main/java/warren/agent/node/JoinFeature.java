@@ -76,8 +76,7 @@ final class JoinFeature implements Feature {
     }
 
     /// Expires invitations and the secret file, reopens the join port, and dials the holders of
-    /// invitations and the
-    /// peers that have yet to migrate.
+    /// invitations and the peers that have yet to migrate.
     void poll() {
         invitations.poll();
         secretFile.poll();

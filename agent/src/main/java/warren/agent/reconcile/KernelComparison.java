@@ -14,10 +14,10 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.linux.route.Link;
 
-/// Compares the desired state with the kernel's. Reading six sysctls per container is half the
-/// cost of a pass with 400 containers, so an idle node with many reads them only on every tenth
-/// pass. The kernel reports changes to forwarding and the loss of IPv6 addresses as events, and
-/// after any event or difference all are read. Confined to the reconcile loop.
+/// Compares the desired state with the kernel's. Reading six sysctls per container is half the cost
+/// of a pass with 400 containers, so an idle node with many reads them only on every tenth pass.
+/// The kernel reports changes to forwarding and the loss of IPv6 addresses as events, and after any
+/// event or difference all are read. Confined to the reconcile loop.
 final class KernelComparison {
     private static final int FEW_CONTAINERS = 16;
     private static final int FULL_PERIOD_PASSES = 10;

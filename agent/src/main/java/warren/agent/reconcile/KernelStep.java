@@ -143,8 +143,7 @@ public final class KernelStep {
 
     /// Each Docker container has an interface on one bridge, for egress. Docker's firewall drops
     /// what they send each other there, but not frames with a VLAN tag, and nothing after a flush
-    /// of
-    /// nftables. Either would be a way around isolated networks and access rules.
+    /// of nftables. Either would be a way around isolated networks and access rules.
     private void isolate(Link link, List<Diagnosis> found) {
         if (bridge == null || link.master() != bridge.index()) {
             isolatedPorts.remove(link.index()); // a port loses its isolation with its bridge

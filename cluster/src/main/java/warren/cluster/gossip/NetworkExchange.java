@@ -21,8 +21,8 @@ import warren.cluster.node.WireWriter;
 import warren.net.limit.CounterCeiling;
 
 /// Replicates the [NetworkTable] among nodes with [Capability#NETWORKS]. Changes are flooded over
-/// the ring, and digests repair losses. A node with an empty table starts no exchange, except
-/// to [#catchUp]. Confined to the gossip loop.
+/// the ring, and digests repair losses. A node with an empty table starts no exchange, except to
+/// [#catchUp]. Confined to the gossip loop.
 ///
 /// ```
 /// A -> B  NETWORK_DIGEST   a hash for each bucket

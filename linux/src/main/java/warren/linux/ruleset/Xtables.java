@@ -66,8 +66,7 @@ public final class Xtables {
     }
 
     /// `struct xt_multiport_v1`: the direction, a count, the ports, a flag for each port that
-    /// starts
-    /// a range, and a flag that inverts the match.
+    /// starts a range, and a flag that inverts the match.
     private static Match multiport(ByteBuffer info) {
         int direction = info.get(0);
         if (direction != 0 && direction != 1) {
