@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest;
 
-import warren.lab.Await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.control.ControlClient;
+import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Fixtures;
 import warren.lab.Lan;

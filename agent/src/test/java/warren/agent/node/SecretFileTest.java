@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import java.nio.file.Files;
-import warren.agent.store.NodeFiles;
-import warren.control.InviteRequest;
-import warren.control.api.SecretFileStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -13,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -33,9 +30,11 @@ import warren.agent.Agent;
 import warren.agent.host.MemoryHost;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
+import warren.agent.store.NodeFiles;
 import warren.cluster.node.FastCurves;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
+import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
@@ -45,6 +44,7 @@ import warren.control.Status;
 import warren.control.api.JoinOptions;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
+import warren.control.api.SecretFileStatus;
 import warren.control.api.SecretInitRequest;
 
 /// Clusters that are created with a secret made in advance, as whole agents in virtual time.
