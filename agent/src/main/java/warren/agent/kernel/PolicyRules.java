@@ -4,6 +4,10 @@ package warren.agent.kernel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.linux.route.Family;
 import warren.linux.route.RtnetlinkConstants;
@@ -43,20 +47,27 @@ public final class PolicyRules {
             List<IpPrefix> own = prefixes.stream().filter(it -> Family.of(it) == family).toList();
             List<RuleEntry> rules =
                     actual.stream().filter(it -> it.rule().family() == family).toList();
-            int priority = priority(own, rules);
-            List<RuleEntry> wanted = rules(own, priority);
-            List<RuleEntry> present = rules.stream().filter(PolicyRules::isOurs).toList();
+            Map<Integer, List<RuleEntry>> present =
+                    byPriority(rules.stream().filter(PolicyRules::isOurs));
             // Rules of one priority apply in the order of their creation, so all are replaced if
             // any is missing. Rules of another priority go last, so that a move loses no packet.
-            List<RuleEntry> inPlace =
-                    present.stream().filter(it -> it.rule().priority() == priority).toList();
-            if (!inPlace.equals(wanted)) {
-                delete(inPlace.stream(), changes);
-                wanted.forEach(it -> changes.add(new Change.AddRule(it)));
+            for (var wanted : byPriority(wanted(own, rules)).entrySet()) {
+                List<RuleEntry> inPlace =
+                        Objects.requireNonNullElse(present.remove(wanted.getKey()), List.of());
+                if (!inPlace.equals(wanted.getValue())) {
+                    delete(inPlace.stream(), changes);
+                    wanted.getValue().forEach(it -> changes.add(new Change.AddRule(it)));
+                }
             }
-            delete(present.stream().filter(it -> !inPlace.contains(it)), changes);
+            delete(present.values().stream().flatMap(List::stream), changes);
         }
         return changes;
+    }
+
+    private static Map<Integer, List<RuleEntry>> byPriority(Stream<RuleEntry> rules) {
+        return rules.collect(
+                Collectors.groupingBy(
+                        it -> it.rule().priority(), TreeMap::new, Collectors.toList()));
     }
 
     /// Deletes the dropping rules before their exceptions. The other rules keep their order,
@@ -72,35 +83,67 @@ public final class PolicyRules {
                 && entry.destination().length() > 0;
     }
 
+    /// A foreign rule for overlay addresses is deliberate, and stays ahead of Warren's rules. If
+    /// that rule uses the main table, its destination gets dropping rules of its own.
+    private static Stream<RuleEntry> wanted(List<IpPrefix> prefixes, List<RuleEntry> actual) {
+        List<RuleEntry> foreign = foreign(prefixes, actual);
+        int priority = priority(prefixes, foreign);
+        List<RuleEntry> rules = new ArrayList<>();
+        for (IpPrefix prefix : prefixes) {
+            for (RuleEntry earlier : foreign) {
+                if (earlier.rule().priority() <= priority
+                        && earlier.rule().action() == Rule.Action.LOOKUP
+                        && earlier.rule().table() == RtnetlinkConstants.RT_TABLE_MAIN
+                        && prefix.contains(earlier.destination())) {
+                    rules.addAll(
+                            ingress(prefix, earlier.destination(), earlier.rule().priority() - 1));
+                }
+            }
+            rules.addAll(ingress(prefix, prefix, priority));
+            rules.addAll(egress(prefix, priority));
+            rules.add(
+                    entry(
+                            rule(prefix, priority, Rule.Action.LOOKUP),
+                            prefix,
+                            Selectors.NONE,
+                            prefix.length()));
+        }
+        return rules.stream().distinct().sorted(Comparator.comparing(PolicyRules::position));
+    }
+
+    /// Within one priority: the exceptions, the dropping rules, and the lookups.
+    private static int position(RuleEntry entry) {
+        if (entry.rule().action() == Rule.Action.BLACKHOLE) {
+            return 1;
+        }
+        return entry.selectors().equals(Selectors.NONE) ? 2 : 0;
+    }
+
     /// Between two overlay addresses, a packet needs [#MARK]. Other packets pass with any mark,
     /// because the ruleset leaves the administrator's marks on those packets as they are.
     ///
+    /// @param destination all or part of the prefix
+    private static List<RuleEntry> ingress(IpPrefix prefix, IpPrefix destination, int priority) {
+        Rule lookup = rule(prefix, priority, Rule.Action.LOOKUP);
+        Rule drop = rule(prefix, priority, Rule.Action.BLACKHOLE);
+        return List.of(
+                entry(lookup, destination, new Selectors(null, OWN_PACKETS, 0, 0), prefix.length()),
+                entry(drop, destination, new Selectors(null, null, 0, WHOLE_MARK), 0),
+                entry(drop, destination, new Selectors(prefix, null, 0, MARK), 0));
+    }
+
     /// IPv4 has no rule for egress, because the uplink's reverse path filter would apply that rule
     /// to the replies. Instead, the reverse path filter of Warren's own links drops unmarked
     /// egress: see [NodeNetwork].
-    private static List<RuleEntry> rules(List<IpPrefix> prefixes, int priority) {
-        List<RuleEntry> exceptions = new ArrayList<>();
-        List<RuleEntry> drops = new ArrayList<>();
-        List<RuleEntry> lookups = new ArrayList<>();
-        for (IpPrefix prefix : prefixes) {
-            Rule lookup = rule(prefix, priority, Rule.Action.LOOKUP);
-            Rule drop = rule(prefix, priority, Rule.Action.BLACKHOLE);
-            exceptions.add(
-                    entry(lookup, prefix, new Selectors(null, OWN_PACKETS, 0, 0), prefix.length()));
-            drops.add(entry(drop, prefix, new Selectors(null, null, 0, WHOLE_MARK), 0));
-            drops.add(entry(drop, prefix, new Selectors(prefix, null, 0, MARK), 0));
-            for (IpPrefix outside : prefix.address().isV4() ? List.<IpPrefix>of() : IPV6_HALVES) {
-                exceptions.add(
-                        entry(
-                                lookup,
-                                outside,
-                                new Selectors(prefix, OWN_PACKETS, 0, WHOLE_MARK),
-                                0));
-                drops.add(entry(drop, outside, new Selectors(prefix, null, 0, WHOLE_MARK), 0));
-            }
-            lookups.add(entry(lookup, prefix, Selectors.NONE, prefix.length()));
+    private static List<RuleEntry> egress(IpPrefix prefix, int priority) {
+        Rule lookup = rule(prefix, priority, Rule.Action.LOOKUP);
+        Rule drop = rule(prefix, priority, Rule.Action.BLACKHOLE);
+        List<RuleEntry> rules = new ArrayList<>();
+        for (IpPrefix outside : prefix.address().isV4() ? List.<IpPrefix>of() : IPV6_HALVES) {
+            rules.add(entry(lookup, outside, new Selectors(prefix, OWN_PACKETS, 0, WHOLE_MARK), 0));
+            rules.add(entry(drop, outside, new Selectors(prefix, null, 0, WHOLE_MARK), 0));
         }
-        return Stream.of(exceptions, drops, lookups).flatMap(List::stream).toList();
+        return rules;
     }
 
     private static Rule rule(IpPrefix prefix, int priority, Rule.Action action) {
@@ -113,34 +156,38 @@ public final class PolicyRules {
                 rule, destination, selectors, minPrefixLength, RtnetlinkConstants.RTPROT_WARREN);
     }
 
-    /// Just ahead of the first rule that would otherwise route the prefixes.
-    private static int priority(List<IpPrefix> prefixes, List<RuleEntry> actual) {
-        List<Rule> foreign =
+    /// The rules of others that match overlay addresses and follow the local table. Ahead of that
+    /// table, Warren's rules would route this node's own addresses away.
+    private static List<RuleEntry> foreign(List<IpPrefix> prefixes, List<RuleEntry> actual) {
+        List<RuleEntry> matching =
                 actual.stream()
                         .filter(entry -> entry.protocol() != RtnetlinkConstants.RTPROT_WARREN)
-                        .filter(entry -> prefixes.stream().anyMatch(it -> mustPrecede(entry, it)))
-                        .map(RuleEntry::rule)
+                        .filter(entry -> prefixes.stream().anyMatch(entry.destination()::overlaps))
                         .toList();
-        // Ahead of the local table, the rules would route this node's own addresses away.
         int local =
-                foreign.stream()
+                matching.stream()
+                        .filter(entry -> isGeneral(entry, prefixes))
+                        .map(RuleEntry::rule)
                         .filter(rule -> rule.table() == RtnetlinkConstants.RT_TABLE_LOCAL)
                         .mapToInt(Rule::priority)
                         .max()
                         .orElse(0);
+        return matching.stream().filter(entry -> entry.rule().priority() > local).toList();
+    }
+
+    /// Just ahead of the first general rule.
+    private static int priority(List<IpPrefix> prefixes, List<RuleEntry> foreign) {
         return foreign.stream()
-                        .mapToInt(Rule::priority)
-                        .filter(priority -> priority > local)
+                        .filter(entry -> isGeneral(entry, prefixes))
+                        .mapToInt(entry -> entry.rule().priority())
                         .reduce(MAIN_PRIORITY, Math::min)
                 - 1;
     }
 
-    /// A rule that sends overlay addresses elsewhere is deliberate, and may stay ahead. A rule that
-    /// looks them up in the main table must not, because it would bypass the dropping rules.
-    private static boolean mustPrecede(RuleEntry foreign, IpPrefix prefix) {
-        return prefix.contains(foreign.destination())
-                ? foreign.rule().action() == Rule.Action.LOOKUP
-                        && foreign.rule().table() == RtnetlinkConstants.RT_TABLE_MAIN
-                : foreign.destination().contains(prefix);
+    /// Whether a rule's destination is wider than a prefix, as that of a VPN's rule is.
+    private static boolean isGeneral(RuleEntry entry, List<IpPrefix> prefixes) {
+        return prefixes.stream()
+                .anyMatch(
+                        it -> entry.destination().contains(it) && !entry.destination().equals(it));
     }
 }

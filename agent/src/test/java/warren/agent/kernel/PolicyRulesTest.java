@@ -22,7 +22,7 @@ class PolicyRulesTest {
     private List<Integer> reconcile(List<IpPrefix> prefixes) {
         PolicyRules.changes(prefixes, kernel.rules()).forEach(kernel::apply);
         assertEquals(List.of(), PolicyRules.changes(prefixes, kernel.rules()));
-        return ours().stream().map(entry -> entry.rule().priority()).distinct().toList();
+        return ours().stream().map(entry -> entry.rule().priority()).distinct().sorted().toList();
     }
 
     private List<RuleEntry> ours() {
@@ -55,7 +55,23 @@ class PolicyRulesTest {
             Rule rule = new Rule(Family.INET, 100, Rule.Action.LOOKUP, table);
             kernel.apply(new Change.AddRule(new RuleEntry(rule, OVERLAY.getFirst(), 0)));
 
-            assertEquals(List.of(table == 7 ? 32765 : 99), reconcile(OVERLAY));
+            assertEquals(table == 7 ? List.of(32765) : List.of(99, 32765), reconcile(OVERLAY));
+        }
+    }
+
+    @Test
+    void anExceptionForOneAddressDoesNotLiftTheAdministratorsBlock() {
+        IpPrefix exception = IpPrefix.parse("10.100.0.5/32");
+        Rule main = new Rule(Family.INET, 100, Rule.Action.LOOKUP, 254);
+        Rule block = new Rule(Family.INET, 200, Rule.Action.PROHIBIT, 0);
+        kernel.apply(new Change.AddRule(new RuleEntry(main, exception, 0)));
+        kernel.apply(new Change.AddRule(new RuleEntry(block, OVERLAY.getFirst(), 0)));
+
+        assertEquals(List.of(99, 32765), reconcile(OVERLAY));
+        for (RuleEntry rule : ours()) {
+            assertEquals(
+                    rule.rule().priority() == 99 ? exception : OVERLAY.getFirst(),
+                    rule.destination());
         }
     }
 

@@ -70,6 +70,7 @@ class FastPathStepTest {
     ip rule add to 10.100.8.2 prohibit priority 100 | the IPv4 routing rule with priority 100
     ip rule add to 10.100.0.0/16 blackhole priority 100 | the IPv4 routing rule with priority 100
     ip rule add to 10.100.8.0/24 lookup 7 priority 100 | the IPv4 routing rule with priority 100
+    ip rule add to 10.100.0.0/16 from 10.100.4.9 lookup main priority 50; ip rule add to 10.100.8.2 prohibit priority 100 | the IPv4 routing rule with priority 100
     ip route add blackhole 10.100.8.2 | the route that blocks 10.100.8.2/32
     iptables-nft -A INPUT -p udp --sport 0:1023 -j DROP | the input rules in ip filter INPUT
     """)

@@ -56,7 +56,9 @@ final class RoutingVeto {
                             && rule.table() == RtnetlinkConstants.RT_TABLE_MAIN;
             if (usesMain
                     && entry.destination().contains(prefix)
-                    && (isOurs || rule.priority() == MAIN_PRIORITY)) {
+                    && (isOurs
+                            ? entry.selectors().equals(RuleEntry.Selectors.NONE)
+                            : rule.priority() == MAIN_PRIORITY)) {
                 return null;
             }
             if (!isOurs && !usesMain && mayStop(entry, prefix)) {
