@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.lab.Await;
 import warren.lab.Lan;
 import warren.lab.Machine;
@@ -134,6 +136,34 @@ final class UnchangedHostTest {
                 .sh(
                         "sysctl -qw net.ipv6.conf.all.forwarding=1; ip link set eth1 mtu 1499"); // the second starts a pass
         b.awaitPing("office", "fd09::9");
+    }
+
+    /// The last mark is NetBird's, which contains Warren's bit.
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "0x2", "0x1bd20"})
+    void theAdministratorsMarkOnEgressStaysAsItIs(String mark) {
+        b.machine()
+                .sh(
+                        """
+                        nft -f - <<EOF
+                        table inet marks {
+                            chain marking {
+                                type filter hook prerouting priority -150;
+                                ip daddr 10.9.0.9 meta mark set %1$s
+                            }
+                            chain checking {
+                                type filter hook forward priority 0;
+                                ip daddr 10.9.0.9 meta mark != %1$s drop
+                            }
+                        }
+                        EOF
+                        """
+                                .formatted(mark));
+        try {
+            assertTrue(b.reaches("cb", "10.9.0.9"));
+        } finally {
+            b.machine().sh("nft delete table inet marks");
+        }
     }
 
     /// The input chain is what the manual asks of a firewall. The NAT rules are Docker's for

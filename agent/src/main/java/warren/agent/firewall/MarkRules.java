@@ -29,11 +29,22 @@ final class MarkRules {
                             .formatted(family, prefix, PolicyRules.MARK));
         }
         // The host's later rules, and the routing of VXLAN packets, get the original mark back.
+        // Other programs' marks may contain the bit too, as NetBird's do.
         for (String link : List.of("iifname", "oifname")) {
             script.add(
                     Hook.EARLY_FORWARD,
-                    "meta mark & %#x != 0 %s @wr_inside meta mark set meta mark & %#x"
-                            .formatted(PolicyRules.MARK, link, ~PolicyRules.MARK));
+                    "meta mark %#x %s @wr_inside meta mark set 0"
+                            .formatted(PolicyRules.MARK, link));
+        }
+        for (IpPrefix prefix : prefixes) {
+            script.add(
+                    Hook.EARLY_FORWARD,
+                    "meta mark & %3$#x != 0 %1$s daddr %2$s %1$s saddr %2$s meta mark set meta mark & %4$#x"
+                            .formatted(
+                                    NftScript.family(prefix),
+                                    prefix,
+                                    PolicyRules.MARK,
+                                    ~PolicyRules.MARK));
         }
     }
 }
