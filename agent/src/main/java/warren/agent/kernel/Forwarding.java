@@ -87,6 +87,10 @@ public final class Forwarding {
         plan.change(LinkSetting.IPV4_TAG, Sysctl.ALL, OURS_IPV6, 0);
         if (plan.isIpv6Ours()) {
             plan.changes.add(new Change.Set(LinkSetting.IPV6_FORWARDING, Sysctl.ALL, 0));
+            // That write also resets the administrator's `force_forwarding`.
+            for (String link : plan.ipv6Exceptions(actual).forced()) {
+                plan.changes.add(new Change.Set(LinkSetting.IPV6_FORCE_FORWARDING, link, 1));
+            }
             for (String link : plan.uplinks) {
                 plan.change(LinkSetting.IPV6_ACCEPT_RA, link, 2, 1);
             }

@@ -76,6 +76,17 @@ class ForwardingTest {
     }
 
     @Test
+    void forcedForwardingIsSetAgainAfterTheWriteThatResetsIt() throws IOException {
+        var forced = new Change.Set(LinkSetting.IPV6_FORCE_FORWARDING, "eth0", 1);
+        kernel.apply(forced);
+        on();
+
+        List<Change> off = Forwarding.off(kernel.snapshot(), kernel);
+        int reset = off.indexOf(new Change.Set(LinkSetting.IPV6_FORWARDING, "all", 0));
+        assertEquals(forced, off.get(reset + 1));
+    }
+
+    @Test
     void ipv6ThatThePreviousReleaseEnabledStaysWarrens() throws IOException {
         kernel.apply(new Change.Set(LinkSetting.IPV4_TAG, "all", 0x5752));
         kernel.apply(new Change.Set(LinkSetting.IPV6_FORWARDING, "all", 1));
