@@ -63,6 +63,14 @@ final class DockerProblems {
                 .fix("give the rule to " + owner + ", and recreate both containers");
     }
 
+    static Diagnosis closedEarlier(String container) {
+        return ProblemCode.RULE_IGNORED
+                .of("container " + container + " accepts no connections")
+                .because(
+                        "the agent has closed the container since its start, for example because of a sidecar's label")
+                .fix("restart " + container);
+    }
+
     static Diagnosis labelUnused(String container, String reason) {
         return ProblemCode.UNKNOWN_LABEL
                 .of("container " + container + " has a wrong label")

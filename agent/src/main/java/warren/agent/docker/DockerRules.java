@@ -110,6 +110,10 @@ record DockerRules(
         List<Diagnosis> all = new ArrayList<>(notes);
         for (Container container : attached) {
             Diagnosis reason = closed.get(container.name());
+            if (Optional.empty().equals(rules.get(container.name())) && !container.rulePending()) {
+                reason = DockerProblems.closedEarlier(container.title());
+            }
+
             if (reason != null
                     && AccessRule.CLOSED.equals(container.rule())
                     && !all.contains(reason)) {

@@ -242,6 +242,11 @@ class DockerAccessTest {
         inspect();
         assertEquals(Set.of(), node.admitted());
         assertEquals(List.of("rule-ignored"), codes());
+
+        docker.remove("exporter");
+        inspect();
+        assertEquals(Set.of(), node.admitted());
+        assertEquals(List.of("rule-ignored"), codes());
     }
 
     @Test
