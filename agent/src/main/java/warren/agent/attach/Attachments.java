@@ -27,6 +27,8 @@ import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.map.LiveMap;
+import warren.agent.map.LocalNetworks;
+import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.Refusal;
@@ -224,9 +226,17 @@ public final class Attachments implements AddressPool, Feature {
         return call(() -> Optional.ofNullable(containers.link(name))).orElse(null);
     }
 
-    /// Describes the address conflict that cuts off a container; null if there is no conflict.
+    /// Describes the conflict over an address or a subnet that cuts off a container; null if there
+    /// is no conflict.
     public @Nullable String isolation(String name) throws IOException {
-        for (AddressPlan.Conflict conflict : map.get().local().addresses().conflicts()) {
+        LocalState local = map.get().local();
+        for (Container container : local.containers()) {
+            LocalNetworks.Displaced network = local.networks().displacedAt(container.address());
+            if (network != null && container.name().equals(name)) {
+                return network.describe().line();
+            }
+        }
+        for (AddressPlan.Conflict conflict : local.addresses().conflicts()) {
             if (conflict.container().equals(name)) {
                 return call(
                         () -> AddressUse.describe(conflict, members(), containers::titled).line());

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
+import warren.control.DeviceRequest;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.RefusedException;
@@ -138,6 +139,40 @@ final class NamedNetworksTest {
         b.attach("10.100.200.3");
         agents.settle();
         assertEquals(List.of(), b.status().problems());
+    }
+
+    @Test
+    void aStoppedContainerOfTheDisabledNetworkDoesNotRestartInTheOther() throws IOException {
+        agents.divide();
+        on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("older", SUBNET, false));
+        a.attach("10.100.200.2");
+        on(b).call(Routes.CREATE_NETWORK, new NetworkRequest("newer", SUBNET, false));
+        b.attach("10.100.200.3");
+        on(b).call(Routes.DETACH, new DetachRequest("b"));
+        agents.unite();
+        agents.pass(Duration.ofSeconds(20));
+
+        b.attach("10.100.200.3");
+        assertDisconnected();
+    }
+
+    @Test
+    void aDeviceOfTheDisabledNetworkIsDisconnected() throws IOException {
+        agents.divide();
+        on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("older", SUBNET, false));
+        agents.pass(Duration.ofSeconds(1));
+        on(b).call(Routes.CREATE_NETWORK, new NetworkRequest("newer", SUBNET, false));
+        on(b).call(Routes.ADD_DEVICE, new DeviceRequest("phone", "newer", null, null, false, null));
+        agents.pass(Duration.ofSeconds(1));
+        assertTrue(
+                b.host().kernel().render().contains("route 10.100.200."),
+                b.host().kernel()::render);
+
+        agents.unite();
+        agents.pass(Duration.ofSeconds(20));
+        assertFalse(
+                b.host().kernel().render().contains("route 10.100.200."),
+                b.host().kernel()::render);
     }
 
     private void assertDisconnected() throws IOException {

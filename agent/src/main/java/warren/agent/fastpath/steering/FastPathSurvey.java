@@ -128,7 +128,7 @@ final class FastPathSurvey {
             long seenNanos = waiting.getOrDefault(link.index(), nowNanos);
             String limit = limits.apply(container);
             if (map.local().isDisconnected(container)) {
-                exclude(container.title(), "address conflict");
+                exclude(container.title(), "address or subnet conflict");
             } else if (limit != null) {
                 exclude(container.title(), limit);
             } else if (filters.isForeign(link.index())) {
