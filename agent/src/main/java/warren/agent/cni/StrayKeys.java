@@ -12,7 +12,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.cni.CniException.Code;
 import warren.agent.container.AccessRule;
-import warren.control.text.Spelling;
 
 /// Refuses keys that are meant for Warren and would have no effect, because ignoring them could
 /// leave a container open. Pure.
@@ -51,12 +50,11 @@ final class StrayKeys {
     /// The keys of this object are network names.
     private static final String ALIASES = "runtimeConfig.aliases";
 
-    private static final Pattern WARREN_PREFIX = Pattern.compile("(?is)\\W*warren([._].*)?");
+    /// CNI's arguments are written like environment variables, and its objects can nest.
+    private static final Pattern WARREN_VARIABLE = Pattern.compile("(?is)\\W*warren(_.*)?");
+
     private static final Pattern BARE_RULE = Pattern.compile("al+ow(s|ed)?");
     private static final Pattern BARE_NETWORK = Pattern.compile("(warren)?(subnets?|internal)");
-
-    /// `warren.allow` without punctuation.
-    private static final String RULE_LETTERS = "warrenallow";
 
     private StrayKeys() {}
 
@@ -165,10 +163,7 @@ final class StrayKeys {
     }
 
     private static boolean namesWarren(String key) {
-        String letters = letters(key);
-        return WARREN_PREFIX.matcher(key).matches()
-                || letters.contains(RULE_LETTERS)
-                || Spelling.resembles(key, AccessRule.OPTION);
+        return AccessRule.isMeantForWarren(key) || WARREN_VARIABLE.matcher(key).matches();
     }
 
     private static String letters(String key) {
