@@ -130,8 +130,8 @@ class HostFiltersTest {
 
     private static void assertChains(int input, int output) throws IOException {
         String table = sh("nft list table inet warren");
-        assertEquals(input, table.lines().filter(it -> it.contains("hook input")).count());
-        assertEquals(output, table.lines().filter(it -> it.contains("hook output")).count());
+        assertEquals(input, table.lines().filter(it -> it.contains("filter hook input")).count());
+        assertEquals(output, table.lines().filter(it -> it.contains("filter hook output")).count());
     }
 
     private static void sendTunnelPackets() throws IOException {
