@@ -52,6 +52,12 @@ final class FailClosedTest {
                             "web",
                             "--network=name=warren,ip=10.100.0.5,driver-opt=warren.allow=web"),
                     new Target(
+                            "cache",
+                            "warren",
+                            "10.100.0.6",
+                            "web",
+                            "--network=name=warren,ip=10.100.0.6 --label=warren.allow=web"),
+                    new Target(
                             "vault",
                             "back",
                             "10.100.200.5",
