@@ -24,7 +24,6 @@ import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.Refusal;
-import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
@@ -44,9 +43,8 @@ import warren.net.IpPrefix;
 /// loop, except for [#setNames], [#all] and [#unlinked].
 ///
 /// The order of writes protects addresses in a crash: an address is saved before a container gets
-/// it, and freed on disk only after the container has lost it. Likewise, a rule is saved before its
-/// container, and deleted only after the container. [#flush] keeps that order even if an earlier
-/// write has failed.
+/// it, and freed on disk only after the container has lost it. [ContainerStore] keeps that order
+/// even if an earlier write has failed.
 public final class Containers {
     private static final Logger LOG = System.getLogger(Containers.class.getName());
 
@@ -57,8 +55,7 @@ public final class Containers {
     /// containers. Like an engine's key, it is not a name that a user can choose.
     private static final String HOST = "(host)";
 
-    private final StateDirectory directory;
-    private final ContainerFile file;
+    private final ContainerStore store;
     private final Leases leases;
     private final RuleFile rules;
     private final Attacher attacher;
@@ -75,10 +72,6 @@ public final class Containers {
 
     private OptionalLong hostAddressDue = OptionalLong.empty();
 
-    // Whether the files may differ from memory.
-    private boolean containersUnsaved;
-    private boolean planUnsaved;
-
     public Containers(
             StateDirectory directory,
             Attacher attacher,
@@ -87,34 +80,15 @@ public final class Containers {
             NodeId self,
             RandomGenerator random)
             throws IOException {
-        this.directory = directory;
-        this.file = new ContainerFile(directory);
         this.leases = new Leases(directory, network);
         this.rules = new RuleFile(directory);
+        this.store = new ContainerStore(directory, rules);
         this.attacher = attacher;
         this.cluster = cluster;
         this.network = network;
-        this.plan = loadPlan(network, self, random);
-        for (Container saved : file.load()) {
-            attached.put(saved.name(), rules.complete(saved));
-            // One of the two files lacks the rule. The first full pass adds it.
-            containersUnsaved |= !Objects.equals(saved.rule(), rules.get(saved.name()));
-        }
+        this.plan = store.loadPlan(network, self, random);
+        store.loadContainers().forEach(it -> attached.put(it.name(), it));
         matchPlanToContainers();
-    }
-
-    private AddressPlan loadPlan(OverlayNetwork network, NodeId self, RandomGenerator random)
-            throws IOException {
-        byte[] saved = directory.read(NodeFiles.ADDRESSES);
-        if (saved == null) {
-            return new AddressPlan(network, self, random);
-        }
-        try {
-            return AddressPlan.parse(saved, network, self, random);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(
-                    "cannot use " + directory.path(NodeFiles.ADDRESSES) + ": " + e.getMessage(), e);
-        }
     }
 
     /// Adds the addresses that a rebuilt or outdated plan lacks, and releases those whose container
@@ -125,7 +99,7 @@ public final class Containers {
         for (Container container : attached.values()) {
             any |= plan.adopt(container.name(), container.address());
         }
-        planUnsaved = releaseUnattached(List.copyOf(plan.allocations().keySet())) || any;
+        store.planChanged(releaseUnattached(List.copyOf(plan.allocations().keySet())) || any);
     }
 
     /// See [AddressPlan#avoid].
@@ -175,7 +149,7 @@ public final class Containers {
                 changed = true;
             }
         }
-        containersUnsaved |= changed;
+        store.containersChanged(changed);
         return changed;
     }
 
@@ -401,7 +375,7 @@ public final class Containers {
 
     /// Moves an engine's address to another name. Idempotent.
     public void rename(String name, String next) throws IOException {
-        planUnsaved |= plan.rename(name, next);
+        store.planChanged(plan.rename(name, next));
         flush();
     }
 
@@ -440,7 +414,7 @@ public final class Containers {
     }
 
     public void save() throws IOException {
-        containersUnsaved = true;
+        store.containersChanged(true);
         flush();
     }
 
@@ -525,7 +499,7 @@ public final class Containers {
     private void rollBack(Container container, IOException failure) {
         try {
             attacher.detach(container);
-            planUnsaved |= releaseUnattached(List.of(container.name()));
+            store.planChanged(releaseUnattached(List.of(container.name())));
             flush();
         } catch (IOException e) {
             failure.addSuppressed(e);
@@ -534,7 +508,7 @@ public final class Containers {
 
     /// Frees a reserved address that will not be used.
     public void release(String name) throws IOException {
-        planUnsaved |= !attached.containsKey(name) && plan.release(name);
+        store.planChanged(!attached.containsKey(name) && plan.release(name));
         flush();
     }
 
@@ -575,8 +549,8 @@ public final class Containers {
                 }
             }
         } finally {
-            containersUnsaved |= !detached.isEmpty();
-            planUnsaved |= releaseUnattached(names);
+            store.containersChanged(!detached.isEmpty());
+            store.planChanged(releaseUnattached(names));
             leases.remember(detached.stream().filter(it -> it.namespace() == null).toList());
         }
     }
@@ -640,24 +614,11 @@ public final class Containers {
     }
 
     private void savePlan() throws IOException {
-        planUnsaved = true;
+        store.planChanged(true);
         flush();
     }
 
-    /// Writes the unsaved files. Each step relies on the steps before it, so a failure skips the
-    /// rest, and the next call starts again.
     private void flush() throws IOException {
-        if (containersUnsaved) {
-            Collection<Container> all = all();
-            rules.update(all);
-            file.save(all);
-            containersUnsaved = false;
-        }
-        if (planUnsaved) {
-            directory.write(NodeFiles.ADDRESSES, plan.toBytes());
-            planUnsaved = false;
-        }
-        Set<String> allocated = plan.allocations().keySet();
-        rules.retain(it -> attached.containsKey(it) || allocated.contains(it));
+        store.flush(attached, plan);
     }
 }

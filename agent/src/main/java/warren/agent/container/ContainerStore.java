@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.container;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.StateDirectory;
+import warren.cluster.address.AddressPlan;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+
+/// Writes the files of the containers, their rules and their addresses in an order that is safe in
+/// a crash: a rule is saved before its container, and deleted only after the container. Confined to
+/// the reconcile loop.
+final class ContainerStore {
+    private final StateDirectory directory;
+    private final ContainerFile file;
+    private final RuleFile rules;
+
+    // Whether the files may differ from memory.
+    private boolean containersUnsaved;
+    private boolean planUnsaved;
+
+    ContainerStore(StateDirectory directory, RuleFile rules) {
+        this.directory = directory;
+        this.file = new ContainerFile(directory);
+        this.rules = rules;
+    }
+
+    List<Container> loadContainers() throws IOException {
+        List<Container> all = new ArrayList<>();
+        for (Container saved : file.load()) {
+            all.add(rules.complete(saved));
+            // One of the two files lacks the rule. The first full pass adds it.
+            containersUnsaved |= !Objects.equals(saved.rule(), rules.get(saved.name()));
+        }
+        return all;
+    }
+
+    AddressPlan loadPlan(OverlayNetwork network, NodeId self, RandomGenerator random)
+            throws IOException {
+        byte[] saved = directory.read(NodeFiles.ADDRESSES);
+        if (saved == null) {
+            return new AddressPlan(network, self, random);
+        }
+        try {
+            return AddressPlan.parse(saved, network, self, random);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    "cannot use " + directory.path(NodeFiles.ADDRESSES) + ": " + e.getMessage(), e);
+        }
+    }
+
+    void containersChanged(boolean changed) {
+        containersUnsaved |= changed;
+    }
+
+    void planChanged(boolean changed) {
+        planUnsaved |= changed;
+    }
+
+    /// Writes the unsaved files. Each step relies on the steps before it, so a failure skips the
+    /// rest, and the next call starts again.
+    ///
+    /// @param attached by name
+    void flush(Map<String, Container> attached, AddressPlan plan) throws IOException {
+        if (containersUnsaved) {
+            List<Container> all = List.copyOf(attached.values());
+            rules.update(all);
+            file.save(all);
+            containersUnsaved = false;
+        }
+        if (planUnsaved) {
+            directory.write(NodeFiles.ADDRESSES, plan.toBytes());
+            planUnsaved = false;
+        }
+        Set<String> allocated = plan.allocations().keySet();
+        rules.retain(it -> attached.containsKey(it) || allocated.contains(it));
+    }
+}
