@@ -131,12 +131,13 @@ final class ConfigFileTest {
     @Test
     void everySettingSaysWhatItExpects() {
         Settings.names().stream()
-                .filter(name -> !name.matches("proxy|trust|serve|discovery"))
+                .filter(name -> !name.matches("proxy|trust|serve|serve-nodes|discovery"))
                 .forEach(name -> assertRefused(name + " =", "(expected "));
         assertRefused("trust = ,", "(expected subnets");
         assertRefused("discovery = on", "(expected off or a list");
         assertRefused("port = 5183O", "(expected a number from 1 to 65535)");
         assertRefused("serve = 9 100", "(expected ports");
+        assertRefused("serve-nodes = ssh", "(expected ports");
         assertRefused("warren1." + "A".repeat(60), "line 1: (token) (expected key = value)");
     }
 

@@ -27,6 +27,7 @@ class FeaturesTest {
                             "/v1/join",
                             "/v1/join/ephemeral",
                             "/v1/init/secret",
+                            "/v1/init/secret/expiring",
                             "/v1/join/secret",
                             "/v1/leave",
                             "/v1/version",
