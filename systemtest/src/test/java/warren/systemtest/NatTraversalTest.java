@@ -63,6 +63,8 @@ final class NatTraversalTest {
         }
     }
 
+    private static final String IPERF_PORT = "serve-nodes = 5201";
+
     private record Member(Kind kind, int site, WarrenNode node, String address) {}
 
     @AutoClose private final Lans lans = new Lans();
@@ -73,6 +75,7 @@ final class NatTraversalTest {
     @Test
     void everyNodeReachesEveryOther() {
         WarrenNode hub = Dist.node(internet, "hub", 1);
+        hub.configure(IPERF_PORT);
         hub.init();
         members.add(new Member(Kind.PUBLIC, 0, hub, address(hub)));
         serve(hub);
@@ -123,6 +126,7 @@ final class NatTraversalTest {
 
     private void join(Kind kind, List<WarrenNode> nodes) {
         WarrenNode node = nodes.getFirst();
+        node.configure(IPERF_PORT);
         node.join(members.getFirst().node());
         long joined = System.nanoTime();
         Member member = new Member(kind, sites, node, address(node));
