@@ -221,7 +221,7 @@ class WhyAgentsTest {
         assertAdvises(
                 "store",
                 "db:80",
-                "docker network connect --driver-opt warren.allow=none warren store");
+                "warren network create --internal store-db && docker network connect --driver-opt warren.allow=store:80 store-db db");
         assertAdvises(
                 "admin",
                 "store:80",

@@ -73,14 +73,16 @@ record NetworkAdvice(
         return joinable(client, server).map(this::connectClient).orElseGet(this::ownNetwork);
     }
 
-    /// A network of `peer` that `end` can join without opening anything else.
+    /// A network of `peer` that `end` can join without opening anything else. On the default
+    /// network, an isolated end would reach every container that has no rule.
     private Optional<String> joinable(End end, End peer) {
-        boolean canBeClosed = end.kind == Kind.CONTAINER || !end.isProtected;
+        boolean mayJoinCommon =
+                end.networks.isEmpty() && (end.kind == Kind.CONTAINER || !end.isProtected);
         return peer.networks.stream()
                 .filter(
                         it ->
                                 it.equals(Names.COMMON_NETWORK)
-                                        ? canBeClosed
+                                        ? mayJoinCommon
                                         : !occupied.contains(it))
                 .filter(it -> !end.isConfined || internal.contains(it))
                 .min(Comparator.comparing(it -> !it.equals(Names.COMMON_NETWORK)));

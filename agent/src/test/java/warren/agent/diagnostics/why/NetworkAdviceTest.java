@@ -191,6 +191,10 @@ class NetworkAdviceTest {
         String start = cluster.rules.toString();
         Set<String> guarded = new HashSet<>(cluster.rules.keySet());
         guarded.removeIf(it -> OPEN.equals(cluster.rules.get(it).get("warren")));
+        if (!cluster.rules.get("web").isEmpty()
+                && !cluster.rules.get("web").containsKey("warren")) {
+            guarded.add("other"); // an isolated client must stay away from open containers too
+        }
         Set<String> allowed = cluster.exposure(guarded);
         allowed.add("web > db");
         if (cluster.kinds.get("web") == Kind.DEVICE) {
