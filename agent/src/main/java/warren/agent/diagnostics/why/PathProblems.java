@@ -70,6 +70,11 @@ public final class PathProblems {
         if (warning != null) {
             denied = denied.because(warning);
         }
+        if (rule.entries().isEmpty()) {
+            denied =
+                    denied.because(
+                            "a wrong label or option also gives a Docker container that rule, and `warren status` on its node then names the mistake");
+        }
         String entry = service + portSuffix(ports);
         String change =
                 rule.entries().isEmpty()
