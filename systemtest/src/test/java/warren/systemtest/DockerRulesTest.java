@@ -157,6 +157,26 @@ final class DockerRulesTest {
     }
 
     @Test
+    void aRuleInAnAnnotationClosesTheContainer() {
+        run(cluster.onB, "noted", "--network=warren", "--annotation=warren.allow=web").orFail();
+        cluster.b.awaitProblem("must be a label, not an annotation");
+        assertClosed(guest, "noted");
+        docker("rm", "--force", "noted");
+    }
+
+    @Test
+    void anotherDockerNetworkOnAnInternalSubnetHasNoExternalAccess() {
+        String subnet = "--subnet=10.100.201.0/24";
+        cluster.b.warren("network", "create", "--internal", subnet, "sealed").orFail();
+        docker("network", "create", "--driver=warren", "--ipam-driver=warren", subnet, "manual");
+        run(cluster.onB, "inside", "--network=manual").orFail();
+
+        assertEquals("", cluster.onB.sh("inside", "ip route show default"));
+        docker("rm", "--force", "inside");
+        docker("network", "rm", "manual");
+    }
+
+    @Test
     void aClientThatResolvesANewContainerLosesNoDatagram() {
         for (String label : List.of("other=x", "warren.allow=web:8125")) {
             for (Docker docker : List.of(cluster.onA, cluster.onB)) {

@@ -72,7 +72,8 @@ record DockerContainer(
                 name,
                 DockerState.parse(inspect.path("State")),
                 StopSettings.parse(inspect.path("Config")),
-                DockerLabels.parse(inspect.at("/Config/Labels")),
+                DockerLabels.parse(inspect.at("/Config/Labels"))
+                        .withAnnotations(inspect.at("/HostConfig/Annotations")),
                 DescriptionState.UNREAD,
                 DiscoveryMount.parse(inspect.path("Mounts")),
                 inspect.at("/HostConfig/NetworkMode").stringValue(""),

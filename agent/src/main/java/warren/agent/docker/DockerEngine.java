@@ -96,7 +96,13 @@ public final class DockerEngine implements AutoCloseable, Feature {
         this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
         this.networks = new DockerNetworks(docker, cluster, core.gossip().networks());
         LeaseMatcher leases = new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT);
-        this.plugin = new DockerPlugin(attachments, cluster, leases, background);
+        this.plugin =
+                new DockerPlugin(
+                        attachments,
+                        cluster,
+                        leases,
+                        core.gossip().networks()::isInternal,
+                        background);
     }
 
     @Override

@@ -117,7 +117,7 @@ final class DockerFields extends TokenFilter {
         if (MAPS.contains(name)) {
             return ANY;
         }
-        if (name.equals("Labels")) {
+        if (name.equals("Labels") || name.equals("Annotations")) {
             return CONTAINER_LABELS;
         }
         if (name.equals("DriverOpts")) {

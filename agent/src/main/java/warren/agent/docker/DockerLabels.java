@@ -41,6 +41,19 @@ record DockerLabels(
                 RuleSetting.ofLabels(labels));
     }
 
+    /// A rule in an annotation is a mistake, and closes the container as a misspelt label does.
+    DockerLabels withAnnotations(JsonNode annotations) {
+        return RuleSetting.ofLabels(annotations) instanceof RuleSetting.Absent
+                ? this
+                : new DockerLabels(
+                        share,
+                        project,
+                        service,
+                        unknown,
+                        new RuleSetting.Invalid(
+                                AccessRule.OPTION + " must be a label, not an annotation"));
+    }
+
     boolean isShared() {
         return !share.text().isEmpty() && !share.prefixes().isEmpty();
     }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -55,6 +56,7 @@ final class DockerPlugin {
     private final Attachments attachments;
     private final ClusterDescriptor cluster;
     private final LeaseMatcher leases;
+    private final Predicate<ContainerNetwork> internal;
     private final Executor background;
 
     /// The sandboxes whose network setup is not complete yet, by their endpoint's key.
@@ -79,7 +81,9 @@ final class DockerPlugin {
             Attachments attachments,
             ClusterDescriptor cluster,
             LeaseMatcher leases,
+            Predicate<ContainerNetwork> internal,
             Executor background) {
+        this.internal = internal;
         this.background = background;
         this.leases = leases;
         this.attachments = attachments;
@@ -320,8 +324,10 @@ final class DockerPlugin {
         if (!options.interfaceName().isEmpty()) {
             names.put("DstName", options.interfaceName()); // ignored up to Docker 29.7
         }
-        return "{\"InterfaceName\":%s,\"StaticRoutes\":[%s]}"
-                .formatted(JsonMapper.shared().writeValueAsString(names), routes);
+        // A network that a user has created in Docker on an internal subnet may lack `--internal`.
+        String gateway = internal.test(network) ? ",\"DisableGatewayService\":true" : "";
+        return "{\"InterfaceName\":%s,\"StaticRoutes\":[%s]%s}"
+                .formatted(JsonMapper.shared().writeValueAsString(names), routes, gateway);
     }
 
     private void complete(
