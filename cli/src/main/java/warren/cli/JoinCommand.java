@@ -108,7 +108,7 @@ final class JoinCommand {
             console.errors()
                     .paragraph(
                             "note: ",
-                            "anyone who reads the secret file can join, so run `warren secret rotate` when all hosts have joined");
+                            "anyone who reads the secret file can join until the secret is rotated; `warren secret status` shows whether that is scheduled");
         }
         if (membership.alreadyMember()) {
             NodeWarnings.printConnections(console, arguments.has(Option.JSON));
