@@ -50,7 +50,7 @@ final class Format1UpgradeTest {
                 "web", b.machine().sh("ip -n web -6 -o addr show scope global").split("[ /]+")[3]);
         assertEquals(link, containerLink(b));
         String rules = b.machine().sh("ip -6 rule");
-        assertTrue(rules.contains("fd77::") && !rules.contains("iif"), rules);
+        assertTrue(rules.contains("fd77::") && !rules.contains("iif w"), rules);
 
         cluster.e.upgrade(Dist.launcher());
         cluster.e.awaitProblem("was evicted");

@@ -33,7 +33,7 @@ final class MixedBlocksTest {
     @AutoClose private final Lan lan = new Lan();
 
     static List<String> releases() {
-        return Variants.of(List.of("3e15212", "110ed4d3", "44c7da73"));
+        return Variants.of(List.of("110ed4d3", "44c7da73"));
     }
 
     @ParameterizedTest

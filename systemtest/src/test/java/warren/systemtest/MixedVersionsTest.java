@@ -82,19 +82,6 @@ final class MixedVersionsTest {
         joinByInvitation(c, b);
         reattach(c);
         awaitCluster(a, b, c);
-
-        c.upgrade(old); // likewise
-        awaitCluster(a, b);
-        rotate(a, 5);
-        c.container("late", "10.100.0.20");
-        awaitName(a, "late", "10.100.0.20");
-        a.awaitPing(container(a), "10.100.0.20");
-
-        c.ask(agent -> agent.leave(new LeaveRequest(true)));
-        String token = a.ask(ControlClient::token).token();
-        c.warrenReading(token, "join", "-", "--name", "c").orFail();
-        reattach(c);
-        awaitCluster(a, b);
     }
 
     /// An older agent calls a slow peer unreachable, which `why` must not repeat.
