@@ -147,7 +147,7 @@ final class WhyTest {
                 a,
                 null,
                 "b",
-                "inet own own; the packets arrive through the tunnel); allow traffic from");
+                "inet own own; the packets arrive through the tunnel); allow Warren's ports from");
     }
 
     /// Node c can still query b.
