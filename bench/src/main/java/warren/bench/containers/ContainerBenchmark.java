@@ -73,7 +73,8 @@ public final class ContainerBenchmark {
 
     /// Each build runs twice, because the JIT compiler's results vary between processes.
     private static List<Supplier<TwoHosts>> twoBuilds(ContainerOptions options) {
-        Supplier<TwoHosts> current = contenders(options.comparison(), options.wiring()).getLast();
+        Supplier<TwoHosts> current =
+                options.selectRows(contenders(options.comparison(), options.wiring())).getLast();
         String script = System.getProperty("warren.checkout") + "/systemtest/old-release";
         String launcher =
                 Command.run(List.of(script, options.against()), "", Duration.ofMinutes(30))

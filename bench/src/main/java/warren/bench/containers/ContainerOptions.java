@@ -23,7 +23,7 @@ record ContainerOptions(
             """
             usage: ./dev bench containers [--kernel | --docker | --local | --relay | --websocket | --many | --device | --rules]
                                           [--link KIND] [--firewall] [--rows N,N] [--profile] [--turns N] [--millis N] [--rounds N] [--seconds N]
-                   ./dev bench containers --against COMMIT [--relay | --websocket] [--turns N] [--millis N]
+                   ./dev bench containers --against COMMIT [--kernel | --relay | --websocket] [--rows N] [--turns N] [--millis N]
                    ./dev bench containers --memory
 
             By default, compares Warren's VXLAN and userspace tunnel with manually configured VXLAN.
@@ -35,7 +35,7 @@ record ContainerOptions(
             --many     VXLAN with 250 containers on each node and 1,000 peers
             --device   a device, compared with a plain WireGuard peer of such a gateway
             --rules    VXLAN to a container with an access rule, alone and among 250
-            --against  the throughput of the userspace tunnel, relay or WebSocket path, as a ratio to an earlier commit
+            --against  the throughput of one row, by default the last, as a ratio to an earlier commit
             --memory   instead of measuring speed, show the memory of a node in each role
             --rows     sets up only these rows of the result, such as 1,4; the first is the baseline
             --link     how the hosts are connected, by default and with --kernel, --many or --rules:
@@ -96,13 +96,15 @@ record ContainerOptions(
         if (comparison.equals("--memory") && words.length > 1) {
             throw new IllegalArgumentException("--memory takes no other options");
         }
-        if (!against.isEmpty() && !List.of("", "--relay", "--websocket").contains(comparison)) {
+        if (!against.isEmpty()
+                && !List.of("", "--kernel", "--relay", "--websocket").contains(comparison)) {
             throw new IllegalArgumentException("--against cannot be combined with " + comparison);
         }
-        for (String option : List.of("--rows", "--rounds")) {
-            if (!against.isEmpty() && List.of(words).contains(option)) {
-                throw new IllegalArgumentException("--against cannot be combined with " + option);
-            }
+        if (!against.isEmpty() && List.of(words).contains("--rounds")) {
+            throw new IllegalArgumentException("--against cannot be combined with --rounds");
+        }
+        if (!against.isEmpty() && rows.size() > 1) {
+            throw new IllegalArgumentException("--against compares only one row");
         }
         var effort = new Rounds.Effort(turns, Duration.ofMillis(millis), rounds, seconds);
         return new ContainerOptions(comparison, against, wiring, rows, firewall, profile, effort);

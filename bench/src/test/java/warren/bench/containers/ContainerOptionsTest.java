@@ -4,19 +4,23 @@ package warren.bench.containers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ContainerOptionsTest {
     @Test
-    void aComparisonOfBuildsRefusesRowsAndRounds() {
-        for (String option : List.of("--rows", "--rounds")) {
-            assertEquals("", ContainerOptions.parse(option, "3").against());
-            var refusal =
-                    assertThrows(
-                            IllegalArgumentException.class,
-                            () -> ContainerOptions.parse("--against", "542508b9", option, "3"));
-            assertEquals("--against cannot be combined with " + option, refusal.getMessage());
-        }
+    void aComparisonOfBuildsRefusesSeveralRowsAndRounds() {
+        assertEquals(
+                "542508b9",
+                ContainerOptions.parse("--against", "542508b9", "--rows", "3").against());
+        assertEquals("--against compares only one row", refusal("--rows", "3,4"));
+        assertEquals("--against cannot be combined with --rounds", refusal("--rounds", "3"));
+    }
+
+    private static String refusal(String option, String value) {
+        assertEquals("", ContainerOptions.parse(option, value).against());
+        return assertThrows(
+                        IllegalArgumentException.class,
+                        () -> ContainerOptions.parse("--against", "542508b9", option, value))
+                .getMessage();
     }
 }
