@@ -29,7 +29,7 @@ final class PackageFilesTest {
               bash) zpty shell bash --norc -i; setup='. bash-completion/completions/warren' ;;
               zsh) zpty shell zsh -fi; setup='fpath[1,0]=$PWD/zsh/vendor-completions; autoload compinit; compinit -uD' ;;
             esac
-            zpty -w shell $setup'; warren() { echo "$*" >>typed; }; PS1=REA""DY'
+            zpty -w shell $setup'; unset HISTFILE; warren() { echo "$*" >>typed; }; PS1=REA""DY'
             zpty -r shell screen '*READY*'
             for line in $@[2,-1]; do
               zpty -w shell "warren $line"$'\\t; echo DO""NE'
