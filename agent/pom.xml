@@ -97,6 +97,10 @@
               <target>
                 <property name="to" value="${project.build.outputDirectory}/warren/agent/fastpath"/>
                 <mkdir dir="${to}"/>
+                <dependset>
+                  <srcfileset dir="${project.basedir}/src/main/c" includes="*.h"/>
+                  <targetfileset dir="${to}" includes="*.o"/>
+                </dependset>
                 <!-- Runs only if the source is newer. clang-tidy reads the same flags. -->
                 <apply executable="clang" dir="${project.basedir}/src/main/c" dest="${to}" failonerror="true">
                   <arg line="@compile_flags.txt -c"/>

@@ -2,30 +2,18 @@
 //
 // Forwards packets between containers at tc ingress, before netfilter and routing. It never refuses a packet: whatever
 // it does not recognise as allowed takes the normal path, unchanged. See docs/adr/0026-an-ebpf-fast-path.md.
-//
-// The loader links only maps, so there are no global variables or function calls. No helper here is GPL-only.
-#include <linux/bpf.h>
+#include "common.h"
+
 #include <linux/errno.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
 #include <linux/in.h>
 #include <linux/ip.h>
 #include <linux/ipv6.h>
-#include <linux/pkt_cls.h>
 #include <linux/tcp.h>
 #include <linux/udp.h>
-#include <stdbool.h>
 #include <stddef.h>
 
-#define SECTION(name) __attribute__((section(name), used))
-#define INLINE static inline __attribute__((always_inline))
-#define NET16(value) __builtin_bswap16(value) // between host and network order; the target is little-endian
-#define NET32(value) __builtin_bswap32(value)
-#define HELPER(type, name, ...) static type (*const bpf_##name)(__VA_ARGS__) = (void *)BPF_FUNC_##name
-
-typedef struct __sk_buff skb_t;
-
-HELPER(void *, map_lookup_elem, void *map, const void *key);
 HELPER(long, map_update_elem, void *map, const void *key, const void *value, __u64 flags);
 HELPER(__u64, ktime_get_ns, void);
 HELPER(long, skb_pull_data, skb_t *skb, __u32 length);
@@ -33,7 +21,6 @@ HELPER(long, skb_store_bytes, skb_t *skb, __u32 offset, const void *from, __u32 
 HELPER(long, l4_csum_replace, skb_t *skb, __u32 offset, __u64 from, __u64 to, __u64 size);
 HELPER(long, skb_adjust_room, skb_t *skb, __s32 difference, __u32 mode, __u64 flags);
 HELPER(long, skb_change_head, skb_t *skb, __u32 length, __u64 flags);
-HELPER(long, skb_change_type, skb_t *skb, __u32 type);
 HELPER(long, skb_change_proto, skb_t *skb, __be16 protocol, __u64 flags);
 HELPER(__u32, get_hash_recalc, skb_t *skb);
 HELPER(__u32, get_prandom_u32, void);
@@ -138,14 +125,6 @@ struct byte_counts {
     __u64 sent;
 };
 
-struct map {
-    __u32 type;
-    __u32 key_size;
-    __u32 value_size;
-    __u32 max_entries;
-    __u32 flags;
-};
-
 SECTION("maps")
 struct map destinations = {BPF_MAP_TYPE_LPM_TRIE, sizeof(struct prefix), sizeof(struct destination), 1 << 17,
                            BPF_F_NO_PREALLOC};
@@ -159,11 +138,6 @@ SECTION("maps") struct map settings = {BPF_MAP_TYPE_ARRAY, sizeof(__u32), sizeof
 SECTION("maps") struct map vxlan_bytes = {BPF_MAP_TYPE_PERCPU_ARRAY, sizeof(__u32), sizeof(struct byte_counts), 1, 0};
 // Holds the marker link. The kernel empties this map when that link is deleted, which turns the fast path off.
 SECTION("maps") struct map marker = {BPF_MAP_TYPE_DEVMAP, sizeof(__u32), sizeof(__u32), 1, 0};
-
-INLINE void *only_entry(struct map *map) {
-    __u32 key = 0;
-    return bpf_map_lookup_elem(map, &key);
-}
 
 // Returns NULL for an address that takes the normal path.
 INLINE const struct destination *lookup(__be32 address) {
@@ -482,6 +456,7 @@ INLINE int encrypt(skb_t *skb, const struct packet *packet) {
     if (!rewrite(skb, packet)) {
         return TC_ACT_SHOT;
     }
+    skb->mark |= CHECKED;
     if (!skb->gso_size || packet->protocol != IPPROTO_TCP) {
         return bpf_redirect(packet->to->link, 0);
     }
@@ -600,6 +575,7 @@ INLINE int decapsulate(skb_t *skb, struct packet *packet) {
     if (packet->from->bridged) {
         if (packet->from->lan == skb->ifindex) {
             // br_netfilter may have attached a conntrack entry. Most kernels remove it only in the veth driver.
+            skb->mark |= CHECKED;
             return prepare_delivery(skb, packet) ? bpf_redirect(packet->to->link, 0) : TC_ACT_SHOT;
         }
         bpf_skb_change_type(skb, PACKET_HOST); // a port need not have the bridge's address
@@ -638,6 +614,7 @@ SECTION("wr_tunnel") int from_tunnel(skb_t *skb) {
         return deliver(skb, &packet);
     }
     // Before Linux 5.13, bpf_redirect_peer may miss the added header (fixed in commit 84316ca4e100).
+    skb->mark |= CHECKED;
     return prepare_delivery(skb, &packet) ? bpf_redirect_neigh(packet.to->link, NULL, 0, 0) : TC_ACT_SHOT;
 }
 

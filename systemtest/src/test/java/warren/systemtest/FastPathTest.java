@@ -39,9 +39,10 @@ final class FastPathTest {
     private static final String CZ = "10.100.0.4";
     private static final String STATEFUL =
             "nft 'table inet own { chain forward { type filter hook forward priority 0; ct state invalid drop; tcp dport 81 reject; }; }'";
-    private static final String PROGRAM = "tc filter show dev wg0 ingress | grep -o ' id [0-9]*'";
+    private static final String PROGRAM =
+            "tc filter show dev wg0 ingress pref 65000 | grep -o ' id [0-9]*'";
     private static final String LEFTOVERS =
-            "(tc qdisc; ip -o link) | grep -e clsact -e wrfast || true";
+            "(tc qdisc show dev eth0; tc filter show dev wg0 ingress; ip -o link) | grep -e clsact -e 'pref 65000' -e wrfast || true";
 
     /// Prints when a link comes up and when a `clsact` qdisc is added, in the kernel's order.
     /// Neither `ip monitor` nor `tc monitor` shows both.
@@ -467,7 +468,13 @@ final class FastPathTest {
         a.warren("teardown").orFail();
         b.warren("leave", "--force").orFail();
 
-        assertEquals("", a.machine().sh(LEFTOVERS) + b.machine().sh(LEFTOVERS));
+        for (WarrenNode node : List.of(a, b)) {
+            assertEquals(
+                    "",
+                    node.machine()
+                            .sh(
+                                    "(tc qdisc; ip -o link) | grep -e clsact -e wrfast -e wrsafe || true"));
+        }
     }
 
     /// Over IPv4 and IPv6, from `ca`.

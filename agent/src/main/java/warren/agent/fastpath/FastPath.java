@@ -1,31 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.fastpath;
 
+import static warren.agent.fastpath.Marker.ONLY_KEY;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.NodeNetwork;
-import warren.agent.kernel.Snapshot;
 import warren.linux.bpf.BpfMap;
-import warren.linux.bpf.BpfObject;
 import warren.linux.bpf.BpfProgram;
 import warren.linux.bpf.LoadedObject;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.NetlinkException;
 import warren.linux.route.Link;
 import warren.linux.route.MacAddress;
-import warren.linux.route.NewLink;
 import warren.linux.route.Rtnetlink;
 import warren.linux.tc.TrafficControl;
 import warren.net.IpPrefix;
@@ -33,9 +28,7 @@ import warren.net.IpPrefix;
 /// The fast path's programs and maps in the kernel. Each agent loads its own, and replaces those of
 /// its predecessor link by link. Confined to the reconcile loop, except for [#vxlanBytes].
 ///
-/// The programs forward only while the marker link [NodeNetwork#FAST_PATH_LINK] exists. Releases
-/// without a fast path delete it as a stray container link, so stale maps do nothing after a
-/// downgrade.
+/// The programs forward only while the [Marker] link [NodeNetwork#FAST_PATH_LINK] exists.
 public final class FastPath implements AutoCloseable {
     /// The program for a kind of link.
     public enum Hook {
@@ -44,12 +37,11 @@ public final class FastPath implements AutoCloseable {
         LAN
     }
 
-    private static final String MARKER_PEER = "wxfast";
-    private static final byte[] ONLY_KEY = new byte[4];
+    private static final Marker MARKER = new Marker(NodeNetwork.FAST_PATH_LINK, "wxfast");
 
+    private final Programs programs;
     private final LoadedObject object;
     private final Rtnetlink links;
-    private final TrafficControl tc;
     private final DestinationTable destinations;
     private final PermitTable permits;
     private final BridgePorts bridgePorts;
@@ -58,10 +50,10 @@ public final class FastPath implements AutoCloseable {
     @GuardedBy("this")
     private boolean closed;
 
-    private FastPath(LoadedObject object, Rtnetlink links, TrafficControl tc) {
-        this.object = object;
-        this.links = links;
-        this.tc = tc;
+    private FastPath(Programs programs) {
+        this.programs = programs;
+        this.object = programs.object();
+        this.links = programs.links();
         this.destinations = new DestinationTable(new Trie(object.map("destinations")));
         this.permits = new PermitTable(object.map("permits"));
         this.bridgePorts = new BridgePorts(object.map("bridge_ports"), links);
@@ -72,16 +64,10 @@ public final class FastPath implements AutoCloseable {
     /// @param ipv6 the prefix of containers' IPv6 addresses
     /// @throws IOException if the kernel lacks a feature, or this process a privilege
     public static FastPath load(int vni, IpPrefix ipv6) throws IOException {
-        Deque<Runnable> undo = new ArrayDeque<>();
+        Programs programs = Programs.load("fast_path");
         try {
-            LoadedObject object = LoadedObject.load(BpfObject.parse(objectFile()));
-            undo.push(object::close);
-            Rtnetlink links = Rtnetlink.open();
-            undo.push(links::close);
-            TrafficControl tc = TrafficControl.open();
-            undo.push(tc::close);
-
-            FastPath loaded = new FastPath(object, links, tc);
+            LoadedObject object = programs.object();
+            FastPath loaded = new FastPath(programs);
             byte[] ipv4Frame = ByteBuffer.allocate(64).putShort(12, (short) 0x0800).array();
             loaded.supportsVxlan = object.program("wr_probe").test(ipv4Frame) == 1;
             ByteBuffer settings =
@@ -90,14 +76,8 @@ public final class FastPath implements AutoCloseable {
                     .put(ONLY_KEY, settings.putInt(loaded.supportsVxlan ? 1 : 0).array());
             return loaded;
         } catch (IOException e) {
-            undo.forEach(Runnable::run);
+            programs.close();
             throw e;
-        }
-    }
-
-    static byte[] objectFile() throws IOException {
-        try (InputStream file = FastPath.class.getResourceAsStream("fast_path.o")) {
-            return Objects.requireNonNull(file, "the build compiles fast_path.c").readAllBytes();
         }
     }
 
@@ -119,7 +99,7 @@ public final class FastPath implements AutoCloseable {
     }
 
     public Filters filters() throws IOException {
-        return new Filters(tc);
+        return new Filters(programs.tc());
     }
 
     /// The Ethernet address inside a container; null while its interface is not there.
@@ -128,41 +108,23 @@ public final class FastPath implements AutoCloseable {
         return inside == null ? null : inside.address();
     }
 
-    /// Adds Warren's qdisc to a link that is still down. On a running link, the kernel would drop
-    /// the packets that are sent meanwhile.
-    public void prepare(String name) throws IOException {
-        Link link = links.link(name);
-        if (link != null && !link.up()) {
-            Filters.addQdisc(tc, link.index(), object.program("wr_idle"));
-        }
-    }
-
     /// Attaches the programs to exactly these links, and turns them on. Other links keep Warren's
     /// qdisc, because a link drops what it sends while a qdisc is added or deleted.
     public void attach(Filters present, Map<Integer, Hook> hooks) throws IOException {
-        Map<Integer, BpfProgram> programs = new HashMap<>();
-        present.owned().forEach(link -> programs.put(link, object.program("wr_idle")));
+        Map<Integer, BpfProgram> wanted = new HashMap<>();
+        present.owned().forEach(link -> wanted.put(link, object.program("wr_idle")));
         for (Map.Entry<Integer, Hook> hook : hooks.entrySet()) {
             String name = "wr_" + hook.getValue().name().toLowerCase(Locale.ROOT);
-            programs.put(hook.getKey(), object.program(name));
+            wanted.put(hook.getKey(), object.program(name));
         }
-        Link marker = links.link(NodeNetwork.FAST_PATH_LINK);
-        if (marker != null) { // first, so that a replaced program hands over without a gap
-            useMarker(marker);
+        boolean wasOn = MARKER.find(links) != null;
+        if (wasOn) { // first, so that a replaced program hands over without a gap
+            MARKER.turnOn(object, links);
         }
-        present.set(programs);
-        if (marker == null) { // last, so that all links start together
-            NewLink.Peer peer = new NewLink.Peer(MARKER_PEER, null, null, null);
-            var veth = new NewLink.Veth(NodeNetwork.FAST_PATH_LINK, NodeNetwork.marked(), peer);
-            useMarker(links.linkAdd(veth));
+        present.setFastPath(wanted);
+        if (!wasOn) { // last, so that all links start together
+            MARKER.turnOn(object, links);
         }
-    }
-
-    private void useMarker(Link marker) throws IOException {
-        if (!Snapshot.isOurs(marker)) { // an agent was killed while it created the link
-            links.linkSet(marker.index(), NodeNetwork.marked());
-        }
-        object.map("marker").put(ONLY_KEY, littleEndian(4).putInt(marker.index()).array());
     }
 
     /// Stops this agent's programs until the next [#attach]. Unlike [#turnOffAll], it opens
@@ -177,17 +139,18 @@ public final class FastPath implements AutoCloseable {
     @CanIgnoreReturnValue
     public static boolean turnOffAll() throws IOException {
         try (Rtnetlink links = Rtnetlink.open()) {
-            Link marker = links.link(NodeNetwork.FAST_PATH_LINK);
+            Link marker = MARKER.find(links);
             return marker != null && links.linkDelete(marker.index());
         }
     }
 
-    /// Like [#turnOffAll], but then detaches the programs and deletes Warren's qdiscs.
+    /// Like [#turnOffAll], but then detaches the programs and deletes the qdiscs that only they
+    /// use.
     @CanIgnoreReturnValue
     public static boolean remove() throws IOException {
         boolean wasOn = turnOffAll();
         try (TrafficControl tc = TrafficControl.open()) {
-            new Filters(tc).set(Map.of());
+            new Filters(tc).setFastPath(Map.of());
         } catch (NetlinkException e) {
             if (e.errno() != Errno.EOPNOTSUPP) { // a kernel without traffic control
                 throw e;
@@ -209,9 +172,7 @@ public final class FastPath implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        tc.close();
-        links.close();
-        object.close();
+        programs.close();
     }
 
     static ByteBuffer littleEndian(int size) {

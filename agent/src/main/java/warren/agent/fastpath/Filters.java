@@ -12,57 +12,102 @@ import warren.linux.bpf.BpfProgram;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.NetlinkException;
 import warren.linux.tc.TrafficControl;
+import warren.linux.tc.TrafficControl.Direction;
 
 /// The qdiscs and tc filters of all links at one moment, and changes to Warren's filters.
 public final class Filters {
-    /// After other programs' filters: `tc` numbers them downwards from 49152.
-    private static final int PRIORITY = 65_000;
+    /// The places of Warren's filters. They follow other programs' filters, which `tc` numbers
+    /// downwards from 49152.
+    enum Slot {
+        FAST_PATH(Direction.INGRESS, 65_000),
+        FAIL_CLOSED_INGRESS(Direction.INGRESS, 65_001),
+        FAIL_CLOSED_EGRESS(Direction.EGRESS, 65_001);
 
-    private static final String PROGRAMS = "wr_";
+        private final Direction direction;
+        private final int priority;
+
+        Slot(Direction direction, int priority) {
+            this.direction = direction;
+            this.priority = priority;
+        }
+
+        void replace(TrafficControl tc, int link, BpfProgram program) throws IOException {
+            tc.replaceFilter(link, direction, priority, program);
+        }
+
+        /// Null for another program's filter.
+        private static @Nullable Slot of(Direction direction, TrafficControl.Filter filter) {
+            for (Slot slot : values()) {
+                if (slot.direction == direction
+                        && slot.priority == filter.priority()
+                        && filter.name().startsWith("wr_")) {
+                    return slot;
+                }
+            }
+            return null;
+        }
+    }
+
+    private record Place(int link, Slot slot) {}
 
     private final TrafficControl tc;
 
     /// Links with a `clsact` or `ingress` qdisc.
     private final Set<Integer> withQdisc = new HashSet<>();
 
-    /// Links whose `clsact` qdisc has no filter of another program.
-    private final Set<Integer> unshared = new HashSet<>();
+    /// Links with another program's root qdisc.
+    private final Set<Integer> foreignRoot = new HashSet<>();
 
-    private final Set<Integer> foreign = new HashSet<>();
     private final Set<Integer> foreignIngress = new HashSet<>();
+    private final Set<Integer> foreignEgress = new HashSet<>();
 
-    /// The ID of Warren's program, by link.
-    private final Map<Integer, Integer> programs = new HashMap<>();
+    /// Links with an `ingress` qdisc, which Warren never adds.
+    private final Set<Integer> ingressOnly = new HashSet<>();
+
+    /// The IDs of Warren's programs.
+    private final Map<Place, Integer> programs = new HashMap<>();
 
     Filters(TrafficControl tc) throws IOException {
         this.tc = tc;
         for (TrafficControl.Qdisc qdisc : tc.qdiscs()) {
+            int link = qdisc.link();
             switch (qdisc.kind()) {
                 case "noqueue", "noop" -> {}
-                case "clsact" -> readFilters(qdisc.link(), true);
-                case "ingress" -> readFilters(qdisc.link(), false);
-                default -> foreign.add(qdisc.link());
+                case "clsact" -> {
+                    read(link, Direction.INGRESS, foreignIngress);
+                    read(link, Direction.EGRESS, foreignEgress);
+                }
+                case "ingress" -> {
+                    read(link, Direction.INGRESS, foreignIngress);
+                    ingressOnly.add(link);
+                }
+                default -> foreignRoot.add(link);
             }
         }
     }
 
-    private void readFilters(int link, boolean clsact) throws IOException {
+    private void read(int link, Direction direction, Set<Integer> foreign) throws IOException {
         withQdisc.add(link);
-        boolean shared = !clsact || !tc.egressFilters(link).isEmpty();
-        for (TrafficControl.Filter filter : tc.ingressFilters(link)) {
-            if (filter.priority() == PRIORITY && filter.name().startsWith(PROGRAMS)) {
-                programs.put(link, filter.program());
+        for (TrafficControl.Filter filter : tc.filters(link, direction)) {
+            Slot slot = Slot.of(direction, filter);
+            if (slot == null) {
+                foreign.add(link);
             } else {
-                shared = true;
-                foreignIngress.add(link);
+                programs.put(new Place(link, slot), filter.program());
             }
         }
-        (shared ? foreign : unshared).add(link);
     }
 
     /// Whether the link has another program's qdisc or filter, which the fast path would bypass.
     public boolean isForeign(int link) {
-        return foreign.contains(link);
+        return foreignRoot.contains(link) || isShared(link);
+    }
+
+    /// Whether another program has added the qdisc for the link's filters, or one of its filters.
+    boolean isShared(int link) {
+        return ingressOnly.contains(link)
+                || foreignIngress.contains(link)
+                || foreignEgress.contains(link);
     }
 
     /// Whether another program's filter may take incoming packets before Warren's sees them.
@@ -70,55 +115,67 @@ public final class Filters {
         return foreignIngress.contains(link);
     }
 
-    /// Whether the link has a program of this agent or of an earlier one.
-    public boolean isAttached(int link) {
-        return programs.containsKey(link);
+    /// Whether the link has a qdisc for filters.
+    public boolean hasQdisc(int link) {
+        return withQdisc.contains(link);
     }
 
-    /// The links whose qdisc holds only a filter of Warren's.
+    /// The links that have a program of the fast path, and no filter of another program.
     List<Integer> owned() {
-        return programs.keySet().stream().filter(unshared::contains).toList();
+        return withFastPath().stream().filter(link -> !isShared(link)).toList();
     }
 
-    /// Adds a qdisc with one program, unless the link already has a qdisc or is gone.
-    static void addQdisc(TrafficControl tc, int link, BpfProgram program) throws IOException {
+    private List<Integer> withFastPath() {
+        return programs.keySet().stream()
+                .filter(it -> it.slot == Slot.FAST_PATH)
+                .map(Place::link)
+                .toList();
+    }
+
+    /// Attaches exactly these programs of the fast path, by link. Call it once.
+    void setFastPath(Map<Integer, BpfProgram> wanted) throws IOException {
+        for (Map.Entry<Integer, BpfProgram> each : wanted.entrySet()) {
+            attach(each.getKey(), Slot.FAST_PATH, each.getValue());
+        }
+        for (int link : withFastPath()) {
+            if (!wanted.containsKey(link)) {
+                detachFastPath(link);
+            }
+        }
+    }
+
+    /// Adds or replaces a filter. Skips a link that is gone, and the egress filter of a link with
+    /// an `ingress` qdisc.
+    void attach(int link, Slot slot, BpfProgram program) throws IOException {
+        if (programs.getOrDefault(new Place(link, slot), 0) == program.id()
+                || (slot.direction == Direction.EGRESS && ingressOnly.contains(link))) {
+            return;
+        }
         try {
-            tc.addClsact(link);
-            tc.replaceFilter(link, PRIORITY, program);
-        } catch (NetlinkException e) {
-            if (e.errno() != Errno.EEXIST && e.errno() != Errno.ENODEV) {
-                throw e;
-            }
-        }
-    }
-
-    /// Attaches exactly these programs, by link. Call it once.
-    void set(Map<Integer, BpfProgram> wanted) throws IOException {
-        Set<Integer> links = new HashSet<>(programs.keySet());
-        links.addAll(wanted.keySet());
-        for (int link : links) {
-            try {
-                set(link, wanted.get(link));
-            } catch (NetlinkException e) {
-                if (e.errno() != Errno.ENODEV) { // its container has just exited
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private void set(int link, @Nullable BpfProgram program) throws IOException {
-        if (program == null) {
-            if (unshared.contains(link)) {
-                tc.deleteClsact(link);
-            } else {
-                tc.deleteFilter(link, PRIORITY);
-            }
-        } else if (programs.getOrDefault(link, 0) != program.id()) {
-            if (!withQdisc.contains(link)) {
+            if (withQdisc.add(link)) {
                 tc.addClsact(link);
             }
-            tc.replaceFilter(link, PRIORITY, program);
+            slot.replace(tc, link, program);
+        } catch (NetlinkException e) {
+            throwUnlessGone(e);
+        }
+    }
+
+    private void detachFastPath(int link) throws IOException {
+        try {
+            if (isShared(link) || programs.containsKey(new Place(link, Slot.FAIL_CLOSED_INGRESS))) {
+                tc.deleteFilter(link, Slot.FAST_PATH.direction, Slot.FAST_PATH.priority);
+            } else {
+                tc.deleteClsact(link);
+            }
+        } catch (NetlinkException e) {
+            throwUnlessGone(e);
+        }
+    }
+
+    private static void throwUnlessGone(NetlinkException e) throws NetlinkException {
+        if (e.errno() != Errno.ENODEV) { // its container has just exited
+            throw e;
         }
     }
 }

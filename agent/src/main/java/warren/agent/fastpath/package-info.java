@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The eBPF program that forwards packets between containers ahead of the ruleset: its table of
-/// destinations and its tc filters. The program itself is `agent/src/main/c/fast_path.c`.
+/// Loads Warren's eBPF programs, whose source is in `agent/src/main/c`, and maintains their maps
+/// and tc filters. [FastPath] forwards packets between containers ahead of the ruleset, and
+/// [FailClosedFilters] stops other traffic while the ruleset is missing.
 @NullMarked
 package warren.agent.fastpath;
 

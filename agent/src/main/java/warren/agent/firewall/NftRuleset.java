@@ -29,6 +29,7 @@ import warren.net.port.FixedPorts;
 /// @param vxlanSenders nodes that may send by VXLAN
 /// @param isolation the isolated networks
 /// @param devices the devices whose gateway is this node
+/// @param marksForRouting whether the node has the dropping [PolicyRules]
 public record NftRuleset(
         String tunnel,
         List<IpPrefix> overlay,
@@ -41,7 +42,8 @@ public record NftRuleset(
         HostPorts hostPorts,
         Devices devices,
         AccessFilters access,
-        UnusedAddresses unused) {
+        UnusedAddresses unused,
+        boolean marksForRouting) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = FixedPorts.INSIDE_TUNNEL;
 
@@ -167,7 +169,10 @@ public record NftRuleset(
         // Each call appends to the chains, so the order matters: counters must see probes under the
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
         ShortcutRules.addTunnel(script, tunnel, ports, counted);
-        MarkRules.add(script, List.of(overlay.getFirst(), overlay.getLast(), nodes));
+        FailClosedRules.addIngress(script);
+        if (marksForRouting) {
+            MarkRules.add(script, List.of(overlay.getFirst(), overlay.getLast(), nodes));
+        }
         rules.addQuarantine();
         SpoofingRules.add(
                 script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));
@@ -233,7 +238,8 @@ public record NftRuleset(
                         hostPorts,
                         devices,
                         access.withPendingOf(loaded.access),
-                        unused);
+                        unused,
+                        marksForRouting);
         boolean allKept = containers.size() == loaded.containers.size() + added.size();
         if (!before.equals(loaded) || !allKept || loaded.containers.isEmpty()) {
             return null;
@@ -272,7 +278,10 @@ public record NftRuleset(
     Set<String> guarantees() {
         Set<String> all = new TreeSet<>();
         all.add("network " + List.of(tunnel, ports.tunnel, overlay, nodes));
-        all.add("mark " + PolicyRules.MARK);
+        all.add("checked " + FailClosedRules.CHECKED);
+        if (marksForRouting) {
+            all.add("mark " + PolicyRules.MARK);
+        }
         all.add("served " + new TreeSet<>(hostPorts.served()));
         all.add(
                 "served to nodes "

@@ -42,7 +42,8 @@ final class NftTable implements AutoCloseable {
                     new HostPorts(List.of(), List.of(), 1, 4),
                     NftRuleset.Devices.NONE,
                     AccessFilters.NONE,
-                    UnusedAddresses.NONE);
+                    UnusedAddresses.NONE,
+                    true);
 
     private final Nft nft;
     private final Path file;

@@ -112,7 +112,7 @@ final class SpoofingRules {
         script.add(Hook.PREROUTING, FROM_OTHERS);
 
         ShortcutRules.addPostrouting(script);
-        script.add(Hook.POSTROUTING, "oifname @wr_inside accept");
+        FailClosedRules.addEgress(script);
         script.add(Hook.POSTROUTING, "ip saddr $overlay4 $drop\ngoto wr_underlay");
         if (dynamicSets) {
             script.set(CONFLICTS, CONFLICTS_TYPE, Stream.empty());

@@ -21,6 +21,7 @@ import warren.agent.container.Attacher;
 import warren.agent.container.Container;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
+import warren.agent.fastpath.FailClosedFilters;
 import warren.agent.fastpath.FastPath;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.ByteCounts;
@@ -98,6 +99,9 @@ public interface Host extends InstantSource {
     PacketFilter openFilter(Path runDirectory);
 
     Attacher openAttacher() throws IOException;
+
+    /// See [FailClosedFilters#load].
+    FailClosedFilters loadFailClosedFilters() throws IOException;
 
     /// See [FastPath#load].
     FastPath loadFastPath(int vni, IpPrefix ipv6) throws IOException;

@@ -37,6 +37,7 @@ import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
 import warren.agent.dns.HostResolvers;
 import warren.agent.dns.LinuxDnsListeners;
+import warren.agent.fastpath.FailClosedFilters;
 import warren.agent.fastpath.FastPath;
 import warren.agent.firewall.Netfilter;
 import warren.agent.firewall.PacketFilter;
@@ -125,6 +126,11 @@ public final class LinuxHost implements Host {
     @Override
     public PacketFilter openFilter(Path runDirectory) {
         return new Netfilter(runDirectory);
+    }
+
+    @Override
+    public FailClosedFilters loadFailClosedFilters() throws IOException {
+        return FailClosedFilters.load();
     }
 
     @Override

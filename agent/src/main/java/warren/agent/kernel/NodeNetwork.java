@@ -77,6 +77,10 @@ public record NodeNetwork(
     /// The link that exists while the fast path is on. Older releases take it for a container's.
     public static final String FAST_PATH_LINK = CONTAINER_LINKS + "fast";
 
+    /// The link that exists while the fail-closed filters are on. Older releases take it for a
+    /// container's too.
+    public static final String FAIL_CLOSED_LINK = CONTAINER_LINKS + "safe";
+
     /// Starts like the names of containers' links, so that the rules for those cover it.
     public static final String DEVICE_LINK = CONTAINER_LINKS + "dev";
 
@@ -195,10 +199,12 @@ public record NodeNetwork(
 
     /// The reverse path filter looks up the route to a packet's source, which [PolicyRules] allows
     /// only with the ruleset's mark. So the filter must use that mark, and then drops whatever the
-    /// link would forward while the ruleset is missing.
+    /// link would forward while the ruleset is missing. The last setting extends the fail-closed
+    /// ingress filter to UDP.
     private static void filterSources(DesiredState.Builder desired, Link link, int mode) {
         desired.set(LinkSetting.IPV4_SRC_VALID_MARK, link, 1);
         desired.set(LinkSetting.IPV4_RP_FILTER, link, mode);
+        desired.set(LinkSetting.IPV4_DROP_UNICAST_IN_L2_MULTICAST, link, 1);
     }
 
     /// Each direction selects VXLAN or the tunnel separately, so a strict filter would drop
@@ -282,7 +288,8 @@ public record NodeNetwork(
         return Snapshot.isOurs(link)
                 && "veth".equals(link.kind())
                 && link.name().startsWith(CONTAINER_LINKS)
-                && !link.name().equals(FAST_PATH_LINK);
+                && !link.name().equals(FAST_PATH_LINK)
+                && !link.name().equals(FAIL_CLOSED_LINK);
     }
 
     /// The initial settings of a Warren link: the alias that marks it.

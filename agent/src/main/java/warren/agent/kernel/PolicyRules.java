@@ -16,9 +16,11 @@ import warren.linux.route.RuleEntry;
 import warren.linux.route.RuleEntry.Selectors;
 import warren.net.IpPrefix;
 
-/// Warren's routing rules. They drop forwarded overlay packets that the nftables ruleset has not
-/// marked, so traffic stops while that ruleset is missing. They also keep Warren's prefixes in the
-/// main table when a VPN has rules of its own. See `docs/adr/0041-routing-needs-the-ruleset.md`.
+/// Warren's routing rules. They keep Warren's prefixes in the main table when a VPN has rules of
+/// its
+/// own. On a node whose links may lack the fail-closed filters, they also drop forwarded overlay
+/// packets that the nftables ruleset has not marked. See
+/// `docs/adr/0041-traffic-needs-the-ruleset.md`.
 ///
 /// No fixed priority would do: wg-quick lets the kernel choose, which puts its rules just ahead of
 /// all others. So Warren's rules move with the first foreign rule.
@@ -31,7 +33,7 @@ public final class PolicyRules {
     public static final int MARK = 0x1000;
 
     private static final int WHOLE_MARK = -1;
-    private static final int MAIN_PRIORITY = 32766;
+
     private static final String OWN_PACKETS = "lo";
 
     /// All IPv6 addresses.
@@ -41,7 +43,9 @@ public final class PolicyRules {
     private PolicyRules() {}
 
     /// @param prefixes empty to remove all of Warren's rules
-    public static List<Change> changes(List<IpPrefix> prefixes, List<RuleEntry> actual) {
+    /// @param dropping whether to include the dropping rules
+    public static List<Change> changes(
+            List<IpPrefix> prefixes, boolean dropping, List<RuleEntry> actual) {
         List<Change> changes = new ArrayList<>();
         for (Family family : Family.values()) {
             List<IpPrefix> own = prefixes.stream().filter(it -> Family.of(it) == family).toList();
@@ -51,7 +55,7 @@ public final class PolicyRules {
                     byPriority(rules.stream().filter(PolicyRules::isOurs));
             // Rules of one priority apply in the order of their creation, so all are replaced if
             // any is missing. Rules of another priority go last, so that a move loses no packet.
-            for (var wanted : byPriority(wanted(own, rules)).entrySet()) {
+            for (var wanted : byPriority(wanted(own, dropping, rules)).entrySet()) {
                 List<RuleEntry> inPlace =
                         Objects.requireNonNullElse(present.remove(wanted.getKey()), List.of());
                 if (!inPlace.equals(wanted.getValue())) {
@@ -77,81 +81,103 @@ public final class PolicyRules {
                 .forEach(it -> changes.add(new Change.DeleteRule(it)));
     }
 
+    public static boolean anyDrops(List<RuleEntry> rules) {
+        return rules.stream()
+                .anyMatch(it -> isOurs(it) && it.rule().action() == Rule.Action.BLACKHOLE);
+    }
+
     static boolean isOurs(RuleEntry entry) {
         return entry.protocol() == RtnetlinkConstants.RTPROT_WARREN
                 && entry.rule().table() == RtnetlinkConstants.RT_TABLE_MAIN
                 && entry.destination().length() > 0;
     }
 
-    /// A foreign rule for overlay addresses is deliberate, and stays ahead of Warren's rules. If
-    /// that rule uses the main table, its destination gets dropping rules of its own.
-    private static Stream<RuleEntry> wanted(List<IpPrefix> prefixes, List<RuleEntry> actual) {
+    /// Within one priority, the exceptions come first, then the dropping rules, then the lookups.
+    private static Stream<RuleEntry> wanted(
+            List<IpPrefix> prefixes, boolean dropping, List<RuleEntry> actual) {
         List<RuleEntry> foreign = foreign(prefixes, actual);
         int priority = priority(prefixes, foreign);
-        List<RuleEntry> rules = new ArrayList<>();
-        for (IpPrefix prefix : prefixes) {
-            for (RuleEntry earlier : foreign) {
-                if (earlier.rule().priority() <= priority
-                        && earlier.rule().action() == Rule.Action.LOOKUP
-                        && earlier.rule().table() == RtnetlinkConstants.RT_TABLE_MAIN
-                        && prefix.contains(earlier.destination())) {
-                    rules.addAll(
-                            ingress(prefix, earlier.destination(), earlier.rule().priority() - 1));
-                }
-            }
-            rules.addAll(ingress(prefix, prefix, priority));
-            rules.addAll(egress(prefix, priority));
-            rules.add(
-                    entry(
-                            rule(prefix, priority, Rule.Action.LOOKUP),
-                            prefix,
-                            Selectors.NONE,
-                            prefix.length()));
+        Stream<RuleEntry> lookups =
+                prefixes.stream().map(it -> lookup(it, priority, Selectors.NONE, it.length()));
+        if (!dropping) {
+            // Without a VPN the node has no rules, because any rule slows down all of its routing.
+            return priority < Rule.MAIN_PRIORITY - 1 ? lookups : Stream.empty();
         }
-        return rules.stream().distinct().sorted(Comparator.comparing(PolicyRules::position));
+        List<Closed> closed =
+                prefixes.stream().flatMap(it -> closed(it, priority, foreign)).toList();
+        return Stream.of(
+                        closed.stream().map(Closed::ownPackets),
+                        closed.stream().flatMap(it -> it.drops.stream()),
+                        lookups)
+                .flatMap(it -> it)
+                .distinct();
     }
 
-    /// Within one priority: the exceptions, the dropping rules, and the lookups.
-    private static int position(RuleEntry entry) {
-        if (entry.rule().action() == Rule.Action.BLACKHOLE) {
-            return 1;
+    /// The dropping rules for one destination, and their exception for the host's own packets.
+    private record Closed(RuleEntry ownPackets, List<RuleEntry> drops) {}
+
+    /// A foreign rule for overlay addresses is deliberate, and stays ahead of Warren's rules. If
+    /// that rule uses the main table, its destination gets dropping rules of its own.
+    private static Stream<Closed> closed(IpPrefix prefix, int priority, List<RuleEntry> foreign) {
+        List<Closed> all = new ArrayList<>();
+        for (RuleEntry earlier : foreign) {
+            if (earlier.rule().priority() <= priority
+                    && earlier.rule().looksUpMainTable()
+                    && prefix.contains(earlier.destination())) {
+                all.add(ingress(prefix, earlier.destination(), earlier.rule().priority() - 1));
+            }
         }
-        return entry.selectors().equals(Selectors.NONE) ? 2 : 0;
+        all.add(ingress(prefix, prefix, priority));
+        // IPv4 has no rule for egress, because the uplink's reverse path filter would apply that
+        // rule
+        // to the replies. The reverse path filter of Warren's own links drops unmarked egress
+        // instead.
+        if (!prefix.address().isV4()) {
+            IPV6_HALVES.forEach(outside -> all.add(egress(prefix, outside, priority)));
+        }
+        return all.stream();
     }
 
     /// Between two overlay addresses, a packet needs [#MARK]. Other packets pass with any mark,
     /// because the ruleset leaves the administrator's marks on those packets as they are.
     ///
     /// @param destination all or part of the prefix
-    private static List<RuleEntry> ingress(IpPrefix prefix, IpPrefix destination, int priority) {
-        Rule lookup = rule(prefix, priority, Rule.Action.LOOKUP);
-        Rule drop = rule(prefix, priority, Rule.Action.BLACKHOLE);
-        return List.of(
-                entry(lookup, destination, new Selectors(null, OWN_PACKETS, 0, 0), prefix.length()),
-                entry(drop, destination, new Selectors(null, null, 0, WHOLE_MARK), 0),
-                entry(drop, destination, new Selectors(prefix, null, 0, MARK), 0));
+    private static Closed ingress(IpPrefix prefix, IpPrefix destination, int priority) {
+        return new Closed(
+                lookup(
+                        destination,
+                        priority,
+                        new Selectors(null, OWN_PACKETS, 0, 0),
+                        prefix.length()),
+                List.of(
+                        drop(destination, priority, new Selectors(null, null, 0, WHOLE_MARK)),
+                        drop(destination, priority, new Selectors(prefix, null, 0, MARK))));
     }
 
-    /// IPv4 has no rule for egress, because the uplink's reverse path filter would apply that rule
-    /// to the replies. Instead, the reverse path filter of Warren's own links drops unmarked
-    /// egress: see [NodeNetwork].
-    private static List<RuleEntry> egress(IpPrefix prefix, int priority) {
-        Rule lookup = rule(prefix, priority, Rule.Action.LOOKUP);
-        Rule drop = rule(prefix, priority, Rule.Action.BLACKHOLE);
-        List<RuleEntry> rules = new ArrayList<>();
-        for (IpPrefix outside : prefix.address().isV4() ? List.<IpPrefix>of() : IPV6_HALVES) {
-            rules.add(entry(lookup, outside, new Selectors(prefix, OWN_PACKETS, 0, WHOLE_MARK), 0));
-            rules.add(entry(drop, outside, new Selectors(prefix, null, 0, WHOLE_MARK), 0));
-        }
-        return rules;
+    private static Closed egress(IpPrefix prefix, IpPrefix outside, int priority) {
+        return new Closed(
+                lookup(outside, priority, new Selectors(prefix, OWN_PACKETS, 0, WHOLE_MARK), 0),
+                List.of(drop(outside, priority, new Selectors(prefix, null, 0, WHOLE_MARK))));
     }
 
-    private static Rule rule(IpPrefix prefix, int priority, Rule.Action action) {
-        return new Rule(Family.of(prefix), priority, action, RtnetlinkConstants.RT_TABLE_MAIN);
+    private static RuleEntry lookup(
+            IpPrefix destination, int priority, Selectors selectors, int minPrefixLength) {
+        return entry(destination, priority, Rule.Action.LOOKUP, selectors, minPrefixLength);
+    }
+
+    private static RuleEntry drop(IpPrefix destination, int priority, Selectors selectors) {
+        return entry(destination, priority, Rule.Action.BLACKHOLE, selectors, 0);
     }
 
     private static RuleEntry entry(
-            Rule rule, IpPrefix destination, Selectors selectors, int minPrefixLength) {
+            IpPrefix destination,
+            int priority,
+            Rule.Action action,
+            Selectors selectors,
+            int minPrefixLength) {
+        Rule rule =
+                new Rule(
+                        Family.of(destination), priority, action, RtnetlinkConstants.RT_TABLE_MAIN);
         return new RuleEntry(
                 rule, destination, selectors, minPrefixLength, RtnetlinkConstants.RTPROT_WARREN);
     }
@@ -180,7 +206,7 @@ public final class PolicyRules {
         return foreign.stream()
                         .filter(entry -> isGeneral(entry, prefixes))
                         .mapToInt(entry -> entry.rule().priority())
-                        .reduce(MAIN_PRIORITY, Math::min)
+                        .reduce(Rule.MAIN_PRIORITY, Math::min)
                 - 1;
     }
 

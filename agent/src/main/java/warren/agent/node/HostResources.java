@@ -58,6 +58,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         host.tunnel().forDevices().remove();
         // A node that could not run has not detached its containers.
         deleteLinks(NodeNetwork::isContainerLink);
+        deleteLinks(link -> link.name().equals(NodeNetwork.FAIL_CLOSED_LINK));
         clearKernel();
     }
 
@@ -79,7 +80,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
             Snapshot left = kernel.snapshot();
             List<Change> changes =
                     new ArrayList<>(KernelPlan.changes(DesiredState.nothing(), left, kernel));
-            changes.addAll(PolicyRules.changes(List.of(), kernel.rules()));
+            changes.addAll(PolicyRules.changes(List.of(), false, kernel.rules()));
             changes.addAll(Forwarding.off(left, kernel));
             for (Change change : changes) {
                 kernel.apply(change);

@@ -52,6 +52,7 @@ public final class FirewallStep {
 
     // As of the last [#readHost].
     private Forwarding.Borrowed forwarding = Forwarding.Borrowed.NONE;
+    private boolean marksForRouting;
     private List<AddressPlan.Conflict> conflicts = List.of();
     private List<LocalNetworks.Displaced> displaced = List.of();
 
@@ -71,7 +72,8 @@ public final class FirewallStep {
     }
 
     /// Reads the inputs of the ruleset that only a full pass updates.
-    void readHost(NetworkMap map, Snapshot snapshot) throws IOException {
+    void readHost(NetworkMap map, Snapshot snapshot, boolean marksForRouting) throws IOException {
+        this.marksForRouting = marksForRouting;
         forwarding = Forwarding.borrowed(snapshot, kernel, !map.local().containers().isEmpty());
         conflicts = map.local().addresses().conflicts();
         displaced = map.local().networks().displaced();
@@ -129,7 +131,8 @@ public final class FirewallStep {
                         hostPorts,
                         devices(map),
                         admissions.filters(),
-                        unusedAddresses(map)));
+                        unusedAddresses(map),
+                        marksForRouting));
     }
 
     private static UnusedAddresses unusedAddresses(NetworkMap map) {

@@ -39,6 +39,7 @@ public final class KernelStep {
 
     private final Kernel kernel;
     private final VxlanStep vxlan;
+    private final FailClosedStep failClosed;
     private final KernelComparison comparison = new KernelComparison();
 
     private final ContainerEvents containerEvents = new ContainerEvents();
@@ -50,7 +51,8 @@ public final class KernelStep {
     private @Nullable Link bridge;
     private final Set<Integer> isolatedPorts = new HashSet<>();
 
-    KernelStep(Kernel kernel, VxlanStep vxlan) {
+    KernelStep(Kernel kernel, VxlanStep vxlan, FailClosedStep failClosed) {
+        this.failClosed = failClosed;
         this.kernel = kernel;
         this.vxlan = vxlan;
     }
@@ -106,6 +108,7 @@ public final class KernelStep {
                 snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
         containerEvents.reset(snapshot);
         snapshot.links().forEach(each -> isolate(each, found));
+        failClosed.apply(map, snapshot, link);
         NodeNetwork current = network(map, link, snapshot);
         DesiredState next = desired;
         if (next == null || !current.equals(network)) {
@@ -123,7 +126,12 @@ public final class KernelStep {
                     changes.getFirst());
         }
         // After the links' settings, without which these rules would drop marked packets too.
-        apply(PolicyRules.changes(NodeAddress.inside(map.cluster()), kernel.rules()), found);
+        apply(
+                PolicyRules.changes(
+                        NodeAddress.inside(map.cluster()),
+                        failClosed.wantsRules(map),
+                        kernel.rules()),
+                found);
         return snapshot;
     }
 
@@ -133,6 +141,7 @@ public final class KernelStep {
         if (link == null || network == null || map.local().isDisconnected(container)) {
             throw new IOException("container " + container.title() + " needs a full pass");
         }
+        failClosed.add(container, link);
         Snapshot bare = new Snapshot(List.of(link), List.of(), List.of(), List.of(), List.of());
         for (Change change :
                 KernelPlan.changes(

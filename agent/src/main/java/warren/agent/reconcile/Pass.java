@@ -60,6 +60,7 @@ public final class Pass {
     private final VxlanStep vxlan;
     private final PeerStep peers;
     private final GatewayStep gateway;
+    private final FailClosedStep failClosed;
     private final KernelStep routes;
     private final FastPathStep fastPath;
 
@@ -88,7 +89,8 @@ public final class Pass {
         this.vxlan = new VxlanStep(kernel, filter, map);
         this.peers = peers;
         this.gateway = gateway;
-        this.routes = new KernelStep(kernel, vxlan);
+        this.failClosed = new FailClosedStep(host, kernel);
+        this.routes = new KernelStep(kernel, vxlan, failClosed);
         this.fastPath = fastPath;
     }
 
@@ -151,12 +153,14 @@ public final class Pass {
             containers.sweep(tunnel.snapshot, found);
             gateway.apply(tunnel.snapshot);
             NetworkMap applied = map.withMembersOf(planned);
-            fastPath.prepare(applied, tunnel.snapshot);
+            if (failClosed.isStarting(tunnel.snapshot)) {
+                fastPath.withdrawInherited(); // the filters would drop what 0.3.0's programs send
+            }
             Snapshot links = routes.apply(applied, tunnel.index, before, found);
             fastPath.apply(applied, links, tunnel.index);
             peers.routed(applied);
         } else if (attached != null) {
-            fastPath.prepare(attached);
+
             routes.add(planned, attached);
         }
         return true;
@@ -176,7 +180,8 @@ public final class Pass {
             throws IOException {
         try {
             if (before != null) {
-                firewall.readHost(planned, before);
+                failClosed.readHost(planned);
+                firewall.readHost(planned, before, failClosed.marksForRouting());
             }
             // An earlier agent's programs may admit more than these filters do.
             if (!admissions.filters().equals(AccessFilters.NONE)) {
@@ -269,7 +274,9 @@ public final class Pass {
 
     /// Whether the map differs from the loaded ruleset in more than its containers.
     boolean isRulesetOutdated() {
-        return vxlan.isOutdated(map.get()) || firewall.isOutdated(map.get());
+        return vxlan.isOutdated(map.get())
+                || firewall.isOutdated(map.get())
+                || failClosed.isOutdated(map.get());
     }
 
     /// Whether this node's first claim has yet to spread, or a disputed key needs a handshake.
@@ -279,7 +286,10 @@ public final class Pass {
 
     /// Whether a later full pass has work that no event will announce.
     boolean isWaiting() {
-        return awaitsPeers() || fastPath.isWaiting() || gateway.isWaiting();
+        return awaitsPeers()
+                || failClosed.isWaiting()
+                || fastPath.isWaiting()
+                || gateway.isWaiting();
     }
 
     /// See [warren.agent.container.Containers#hostAddressDue].
@@ -289,6 +299,7 @@ public final class Pass {
 
     void close() {
         filter.close();
+        failClosed.close();
         fastPath.close();
     }
 }

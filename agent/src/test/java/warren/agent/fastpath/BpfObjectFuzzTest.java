@@ -17,7 +17,7 @@ import warren.linux.bpf.BpfObject;
 class BpfObjectFuzzTest {
     @Test
     void theProgramNeedsOnlyMaps() throws IOException {
-        BpfObject object = BpfObject.parse(FastPath.objectFile());
+        BpfObject object = BpfObject.parse(Programs.objectFile("fast_path"));
 
         assertEquals(
                 List.of("wr_container", "wr_tunnel", "wr_lan", "wr_idle", "wr_probe"),
@@ -33,7 +33,7 @@ class BpfObjectFuzzTest {
 
     @Test
     void aTruncatedFileIsRefused() throws IOException {
-        byte[] file = FastPath.objectFile();
+        byte[] file = Programs.objectFile("fast_path");
         for (int length = 0; length < file.length; length += 7) {
             byte[] start = Arrays.copyOf(file, length);
             assertThrows(IOException.class, () -> BpfObject.parse(start));
@@ -43,7 +43,7 @@ class BpfObjectFuzzTest {
     /// @param edits two bytes of offset and one of value each
     @FuzzTest
     void referencesStayInsideTheirProgram(byte[] edits) throws IOException {
-        byte[] file = FastPath.objectFile();
+        byte[] file = Programs.objectFile("fast_path");
         for (ByteBuffer in = ByteBuffer.wrap(edits); in.remaining() >= 3; ) {
             file[in.getChar() % file.length] = in.get();
         }

@@ -80,7 +80,8 @@ final class Rulesets {
                                 block("10.100.4.0/26", "10.100.0.0/16"),
                                 block("fd22::a64:400/122", "fd22::/48"),
                                 block("10.100.200.0/29", "10.100.200.0/24")),
-                        isolation.all()));
+                        isolation.all()),
+                true);
     }
 
     private static UnusedAddresses.Block block(String prefix, String network) {
@@ -190,7 +191,8 @@ final class Rulesets {
                 FULL.hostPorts(),
                 FULL.devices(),
                 access,
-                FULL.unused());
+                FULL.unused(),
+                FULL.marksForRouting());
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
@@ -206,7 +208,8 @@ final class Rulesets {
                 NONE_SERVED,
                 NftRuleset.Devices.NONE,
                 AccessFilters.NONE,
-                UnusedAddresses.NONE);
+                UnusedAddresses.NONE,
+                false);
     }
 
     static <T> List<Set<T>> subsets(T[] all) {

@@ -29,6 +29,7 @@ import warren.agent.container.Container;
 import warren.agent.container.FakeAttacher;
 import warren.agent.dns.DnsHandler;
 import warren.agent.dns.DnsListeners;
+import warren.agent.fastpath.FailClosedFilters;
 import warren.agent.fastpath.FastPath;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.kernel.ByteCounts;
@@ -238,6 +239,11 @@ public final class MemoryHost implements Host {
     @Override
     public PacketFilter openFilter(Path runDirectory) {
         return intercepted(PacketFilter.class, filter);
+    }
+
+    @Override
+    public FailClosedFilters loadFailClosedFilters() throws IOException {
+        throw new IOException("this kernel has no eBPF");
     }
 
     @Override

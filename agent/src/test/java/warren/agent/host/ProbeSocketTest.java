@@ -85,7 +85,8 @@ class ProbeSocketTest {
                         new HostPorts(List.of(), List.of(), PORT, 51821),
                         NftRuleset.Devices.NONE,
                         AccessFilters.NONE,
-                        UnusedAddresses.NONE);
+                        UnusedAddresses.NONE,
+                        false);
         machine.runWithInput(rules.text(Set.of()), "nft", "-f", "-").orFail();
         return socket;
     }

@@ -53,6 +53,8 @@ class NodeNetworkTest {
                 addr fd22::a64:401/128 dev wg0
                 addr 169.254.1.1/32 dev wr0011223344
                 addr fe80::1/64 dev wr0011223344
+                sysctl IPV4_DROP_UNICAST_IN_L2_MULTICAST wg0 = 1
+                sysctl IPV4_DROP_UNICAST_IN_L2_MULTICAST wr0011223344 = 1
                 sysctl IPV4_FORWARDING wg0 = 1
                 sysctl IPV4_FORWARDING wr0011223344 = 1
                 sysctl IPV4_RP_FILTER wg0 = 2

@@ -2,6 +2,7 @@
 package warren.agent.kernel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,8 +21,8 @@ class PolicyRulesTest {
 
     /// Returns the priorities of Warren's rules.
     private List<Integer> reconcile(List<IpPrefix> prefixes) {
-        PolicyRules.changes(prefixes, kernel.rules()).forEach(kernel::apply);
-        assertEquals(List.of(), PolicyRules.changes(prefixes, kernel.rules()));
+        PolicyRules.changes(prefixes, true, kernel.rules()).forEach(kernel::apply);
+        assertEquals(List.of(), PolicyRules.changes(prefixes, true, kernel.rules()));
         return ours().stream().map(entry -> entry.rule().priority()).distinct().sorted().toList();
     }
 
@@ -36,6 +37,23 @@ class PolicyRulesTest {
         lookup(32767, 253);
 
         assertEquals(List.of(32765), reconcile(OVERLAY));
+    }
+
+    @Test
+    void withoutTheDroppingRulesOnlyAVpnNeedsARule() {
+        lookup(0, 255);
+        lookup(32766, 254);
+        reconcile(OVERLAY);
+        assertTrue(PolicyRules.anyDrops(kernel.rules()));
+
+        PolicyRules.changes(OVERLAY, false, kernel.rules()).forEach(kernel::apply);
+        assertEquals(List.of(), ours());
+
+        lookup(5270, 52);
+        PolicyRules.changes(OVERLAY, false, kernel.rules()).forEach(kernel::apply);
+        assertEquals(
+                List.of(new Rule(Family.INET, 5269, Rule.Action.LOOKUP, 254)),
+                ours().stream().map(RuleEntry::rule).toList());
     }
 
     @Test

@@ -99,6 +99,8 @@ class AgentsTest {
                 addr a.host6/128 dev wg0
                 addr 169.254.1.1/32 dev wrca978112ca
                 addr fe80::1/64 dev wrca978112ca
+                sysctl IPV4_DROP_UNICAST_IN_L2_MULTICAST wg0 = 1
+                sysctl IPV4_DROP_UNICAST_IN_L2_MULTICAST wrca978112ca = 1
                 sysctl IPV4_FORWARDING eth0 = 1
                 sysctl IPV4_FORWARDING wg0 = 1
                 sysctl IPV4_FORWARDING wrca978112ca = 1

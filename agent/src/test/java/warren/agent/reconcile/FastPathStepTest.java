@@ -111,21 +111,26 @@ class FastPathStepTest {
     @ValueSource(booleans = {false, true})
     void qdiscsStayUntilRemoval(boolean restart) throws IOException {
         node = new WiredNode(FastPathMode.AUTO, directory);
-        String qdiscs = node.sh("tc qdisc | grep clsact");
+        String list = "tc qdisc | grep clsact | grep -v wrvx";
+        String qdiscs = node.sh(list);
         if (restart) {
             node.restartAgent();
         }
 
         node.pass(List.of());
-        assertEquals(qdiscs, node.sh("tc qdisc | grep clsact"), "without VXLAN");
+        assertEquals(qdiscs, node.sh(list), "without VXLAN");
         assertEquals(List.of(), outputOf(packets.vxlan(REMOTE, LOCAL)));
 
         node.sh(CHAIN.formatted("inet own", "forward", "counter;"));
         node.pass(List.of());
-        assertEquals(qdiscs, node.sh("tc qdisc | grep clsact"), "while inactive");
+        assertEquals(qdiscs, node.sh(list), "while inactive");
 
         node.removeFastPath();
-        assertEquals("", node.sh("tc qdisc | grep clsact || true"));
+        assertEquals(
+                qdiscs.replaceAll(".* dev eth.*\n", ""),
+                node.sh(list),
+                "Warren's own links need theirs");
+        assertEquals("", node.sh("tc filter show dev wg0 ingress pref 65000"));
     }
 
     @Test
@@ -160,7 +165,7 @@ class FastPathStepTest {
         assertEquals(
                 "active for 3 containers; not for n10.100.4.2, n10.100.8.7: another program has a qdisc or tc filter on the link",
                 node.fastPath.status().summary());
-        assertEquals("", node.sh("tc filter show dev " + link + " ingress"));
+        assertEquals("", node.sh("tc filter show dev " + link + " ingress pref 65000"));
         assertTrue(node.sh("tc filter show dev " + link + " egress").contains("bytecode"));
     }
 
@@ -174,7 +179,7 @@ class FastPathStepTest {
         assertFast(false);
         assertTrue(node.fastPath.status().summary().contains("has an ingress filter"));
         String left = node.sh("tc filter show dev " + link + " ingress");
-        assertTrue(left.contains("bytecode") && !left.contains("wr_"), left);
+        assertTrue(left.contains("bytecode") && !left.contains("pref 65000"), left);
     }
 
     @Test

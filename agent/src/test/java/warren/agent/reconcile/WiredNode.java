@@ -129,6 +129,7 @@ final class WiredNode implements AutoCloseable {
     private Kernel kernel;
     private PacketFilter filter;
     private FirewallStep firewall;
+    private FailClosedStep failClosed;
     private KernelStep routes;
     private VxlanStep vxlan;
     private final Map<String, List<AccessFilters.Permit>> rules = new TreeMap<>();
@@ -332,7 +333,8 @@ final class WiredNode implements AutoCloseable {
                         () -> new NftRuleset.Ports(51820, 40000, 0),
                         new HostPorts(List.of(), List.of(), 51820, 51821),
                         0);
-        routes = new KernelStep(kernel, vxlan);
+        failClosed = new FailClosedStep(new LinuxHost(tunnel), kernel);
+        routes = new KernelStep(kernel, vxlan, failClosed);
     }
 
     /// The steps of a full pass that configure the kernel.
@@ -368,7 +370,8 @@ final class WiredNode implements AutoCloseable {
         if (vxlan.stopUntrusted(map.get(), before)) {
             fastPath.withdrawInherited();
         }
-        firewall.readHost(map.get(), before);
+        failClosed.readHost(map.get());
+        firewall.readHost(map.get(), before, failClosed.marksForRouting());
         firewall.load(map.get(), admissions(), vxlan.near());
     }
 
@@ -527,6 +530,7 @@ final class WiredNode implements AutoCloseable {
     }
 
     private void stopAgent() {
+        failClosed.close();
         fastPath.close();
         filter.close();
         kernel.close();

@@ -7,6 +7,13 @@ package warren.linux.route;
 /// @param priority rules apply in ascending order
 /// @param table the routing table to use with `LOOKUP`; the other actions ignore it
 public record Rule(Family family, int priority, Action action, int table) {
+    /// The priority of the kernel's own rule for the main table.
+    public static final int MAIN_PRIORITY = 32766;
+
+    public boolean looksUpMainTable() {
+        return action == Action.LOOKUP && table == RtnetlinkConstants.RT_TABLE_MAIN;
+    }
+
     /// `FR_ACT_*` of `include/uapi/linux/fib_rules.h`. `OTHER` stands for all actions not listed
     /// here.
     public enum Action {

@@ -11,6 +11,8 @@ public enum LinkSetting {
     IPV4_RP_FILTER("ipv4", "rp_filter"),
     /// Whether the reverse path filter looks up the route with the packet's mark.
     IPV4_SRC_VALID_MARK("ipv4", "src_valid_mark"),
+    /// Whether to drop unicast packets that arrive as a link-layer broadcast or multicast.
+    IPV4_DROP_UNICAST_IN_L2_MULTICAST("ipv4", "drop_unicast_in_l2_multicast"),
     /// Whether to answer ARP requests for addresses to which the host would forward.
     IPV4_PROXY_ARP("ipv4", "proxy_arp"),
     /// Whether to accept packets whose source is an address of the host.

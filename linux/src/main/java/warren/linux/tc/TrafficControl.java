@@ -40,8 +40,7 @@ public final class TrafficControl implements AutoCloseable {
     private static final int TCA_CLS_FLAGS_SKIP_HW = 1;
     private static final int TC_H_CLSACT = 0xffff_fff1;
     private static final int TC_H_MAJ_MASK = 0xffff_0000;
-    private static final int TC_H_MIN_INGRESS = 0xfff2;
-    private static final int TC_H_MIN_EGRESS = 0xfff3;
+
     private static final short ETH_P_ALL = 3;
 
     /// @param kind such as `noqueue`, `tbf`, `clsact` or `ingress`
@@ -50,6 +49,18 @@ public final class TrafficControl implements AutoCloseable {
     /// @param name of its eBPF program; empty for other filters
     /// @param program that program's ID; 0 for other filters
     public record Filter(int priority, String name, int program) {}
+
+    /// An `ingress` qdisc has only [#INGRESS] filters, and a `clsact` qdisc has both kinds.
+    public enum Direction {
+        INGRESS(0xfff2), // TC_H_MIN_INGRESS
+        EGRESS(0xfff3); // TC_H_MIN_EGRESS
+
+        private final int parent;
+
+        Direction(int minor) {
+            this.parent = TC_H_MAJ_MASK | minor;
+        }
+    }
 
     private final NetlinkSocket socket;
 
@@ -67,18 +78,8 @@ public final class TrafficControl implements AutoCloseable {
                 TrafficControl::qdisc);
     }
 
-    /// The filters of the link's `clsact` or `ingress` qdisc.
-    public List<Filter> ingressFilters(int link) throws IOException {
-        return filters(link, TC_H_MIN_INGRESS);
-    }
-
-    /// The egress filters of the link's `clsact` qdisc.
-    public List<Filter> egressFilters(int link) throws IOException {
-        return filters(link, TC_H_MIN_EGRESS);
-    }
-
-    private List<Filter> filters(int link, int direction) throws IOException {
-        PayloadWriter query = header(link, 0, TC_H_MAJ_MASK | direction, 0);
+    public List<Filter> filters(int link, Direction direction) throws IOException {
+        PayloadWriter query = header(link, 0, direction.parent, 0);
         return socket.dump(
                 new NetlinkRequest("filter show " + link, RTM_GETTFILTER, 0, query),
                 TrafficControl::filter);
@@ -97,10 +98,11 @@ public final class TrafficControl implements AutoCloseable {
                 new NetlinkRequest("qdisc delete clsact " + link, RTM_DELQDISC, 0, clsact(link)));
     }
 
-    /// Adds an ingress filter, or replaces its program atomically. It outlives this process.
-    public void replaceFilter(int link, int priority, BpfProgram program) throws IOException {
+    /// Adds a filter, or replaces its program atomically. It outlives this process.
+    public void replaceFilter(int link, Direction direction, int priority, BpfProgram program)
+            throws IOException {
         PayloadWriter filter =
-                ingressFilter(link, 1, priority)
+                bpfFilter(link, direction, 1, priority)
                         .nested(
                                 TCA_OPTIONS,
                                 options ->
@@ -112,22 +114,23 @@ public final class TrafficControl implements AutoCloseable {
         socket.execute(new NetlinkRequest("filter replace " + link, RTM_NEWTFILTER, flags, filter));
     }
 
-    public void deleteFilter(int link, int priority) throws IOException {
+    public void deleteFilter(int link, Direction direction, int priority) throws IOException {
         socket.execute(
                 new NetlinkRequest(
                         "filter delete " + link,
                         RTM_DELTFILTER,
                         0,
-                        ingressFilter(link, 0, priority)));
+                        bpfFilter(link, direction, 0, priority)));
     }
 
     private static PayloadWriter clsact(int link) {
         return header(link, TC_H_MAJ_MASK, TC_H_CLSACT, 0).string(TCA_KIND, "clsact");
     }
 
-    private static PayloadWriter ingressFilter(int link, int handle, int priority) {
+    private static PayloadWriter bpfFilter(
+            int link, Direction direction, int handle, int priority) {
         int info = priority << 16 | Short.reverseBytes(ETH_P_ALL);
-        return header(link, handle, TC_H_MAJ_MASK | TC_H_MIN_INGRESS, info).string(TCA_KIND, "bpf");
+        return header(link, handle, direction.parent, info).string(TCA_KIND, "bpf");
     }
 
     private static PayloadWriter header(int link, int handle, int parent, int info) {

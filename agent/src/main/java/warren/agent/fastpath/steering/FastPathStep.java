@@ -32,7 +32,6 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
 import warren.control.FastPathStatus;
 import warren.control.api.Routes;
-import warren.linux.route.Link;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -183,9 +182,7 @@ public final class FastPathStep implements Feature {
 
     /// Whether another pass is needed even if no kernel event triggers it.
     public boolean isWaiting() {
-        return state instanceof Active active
-                ? active.programs.survey.isWaiting()
-                : state == Inactive.UNCONTROLLED;
+        return state == Inactive.UNCONTROLLED;
     }
 
     /// Turns off an earlier agent's programs, whose table [#restrict] cannot change.
@@ -212,29 +209,6 @@ public final class FastPathStep implements Feature {
         }
         if (state instanceof Active active) { // what restrict() has moved stays on the normal path
             conntrack.tableChanged(map, active.programs.fastPath.destinations().entries(), false);
-        }
-    }
-
-    /// Prepares a new container's link before it comes up, so that the container later joins the
-    /// fast path without losing a packet. A CNI container's link must stay free for other plugins.
-    public void prepare(Container container) {
-        if (limits.veto() == null && failure == null && !container.isCni()) {
-            try {
-                load().fastPath.prepare(container.hostInterface());
-            } catch (IOException e) {
-                fail(e);
-            }
-        }
-    }
-
-    /// Calls [#prepare(Container)] for each container whose link is down.
-    public void prepare(NetworkMap map, Snapshot snapshot) {
-        Map<String, Link> links = snapshot.linksByName();
-        for (Container container : map.local().containers()) {
-            Link link = links.get(container.hostInterface());
-            if (link != null && !link.up()) {
-                prepare(container);
-            }
         }
     }
 
@@ -282,12 +256,7 @@ public final class FastPathStep implements Feature {
         Filters filters = with.fastPath.filters();
         FastPathPlan next =
                 with.survey.run(
-                        map,
-                        it -> limits.exclusion(it, admitted),
-                        snapshot,
-                        filters,
-                        tunnel,
-                        host.nanoTime());
+                        map, it -> limits.exclusion(it, admitted), snapshot, filters, tunnel);
         state = Inactive.UNCONTROLLED; // until the table and the programs are both in place
         Map<IpPrefix, Destination> table = next.destinations(map);
         with.fastPath.permits().complete(admitted.permits());

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +39,6 @@ import warren.net.IpPrefix;
 /// Both directions of a connection must take the same path: conntrack marks a reply as invalid
 /// unless conntrack has also seen the request. Confined to the reconcile loop.
 final class FastPathSurvey {
-    /// How long a new CNI container stays on the normal path. CNI's `bandwidth` plugin runs after
-    /// Warren's plugin, and fails if the link already has an ingress qdisc. Runtimes do not signal
-    /// when all plugins have run.
-    private static final long CNI_DELAY_NANOS = TimeUnit.SECONDS.toNanos(15);
-
     private static final int NAMES_SHOWN = 3;
 
     /// The kinds of link that receive their packets from another link.
@@ -53,9 +47,6 @@ final class FastPathSurvey {
     private final FastPath fastPath;
     private final Kernel kernel;
     private final TrackedConnections connections;
-
-    /// When each CNI container that is still waiting was first seen, by link index.
-    private Map<Integer, Long> waiting = Map.of();
 
     /// The addresses from [TrackedConnections#translated]; null before the first survey. Only
     /// earlier releases created such connections, so an empty set stays empty.
@@ -76,21 +67,15 @@ final class FastPathSurvey {
             Function<Container, @Nullable String> limits,
             Snapshot snapshot,
             Filters filters,
-            int tunnel,
-            long nowNanos)
+            int tunnel)
             throws IOException {
         excluded.clear();
-        Map<String, FastPathPlan.Port> ports = ports(map, limits, snapshot, filters, nowNanos);
+        Map<String, FastPathPlan.Port> ports = ports(map, limits, snapshot, filters);
         if (filters.hasForeignIngress(tunnel)) {
             exclude("other nodes", "another program has an ingress filter on the tunnel");
             return new FastPathPlan(0, ports, Map.of());
         }
         return new FastPathPlan(tunnel, ports, lans(map, snapshot, filters));
-    }
-
-    /// Whether a container is waiting for [#CNI_DELAY_NANOS], whose end causes no kernel event.
-    boolean isWaiting() {
-        return !waiting.isEmpty();
     }
 
     /// What the last survey left on the normal path, one sentence for each reason.
@@ -111,12 +96,11 @@ final class FastPathSurvey {
             NetworkMap map,
             Function<Container, @Nullable String> limits,
             Snapshot snapshot,
-            Filters filters,
-            long nowNanos)
+            Filters filters)
             throws IOException {
         Set<IpAddress> held = translated(map);
         Map<String, Link> links = snapshot.linksByName();
-        Map<Integer, Long> stillWaiting = new HashMap<>();
+
         Map<String, FastPathPlan.Port> ports = new HashMap<>();
         for (Container container : map.local().containers()) {
             Link link = links.get(container.hostInterface());
@@ -125,7 +109,7 @@ final class FastPathSurvey {
                 exclude(container.title(), "the link is down");
                 continue;
             }
-            long seenNanos = waiting.getOrDefault(link.index(), nowNanos);
+
             String limit = limits.apply(container);
             if (map.local().isDisconnected(container)) {
                 exclude(container.title(), "address or subnet conflict");
@@ -135,17 +119,15 @@ final class FastPathSurvey {
                 exclude(container.title(), "another program has a qdisc or tc filter on the link");
             } else if (held.contains(container.address())) {
                 exclude(container.title(), "a connection to a published port predates the upgrade");
-            } else if (container.isCni()
-                    && !filters.isAttached(link.index())
-                    && nowNanos - seenNanos < CNI_DELAY_NANOS) {
-                stillWaiting.put(link.index(), seenNanos);
+            } else if (container.isCni() && !filters.hasQdisc(link.index())) { // see FailClosedStep
+
                 exclude(container.title(), "waiting for other CNI plugins");
             } else {
                 ports.put(
                         container.name(), new FastPathPlan.Port(link.index(), link.address(), mac));
             }
         }
-        waiting = stillWaiting;
+
         return ports;
     }
 

@@ -12,9 +12,6 @@ import warren.net.IpPrefix;
 
 /// Finds the routing rules and routes of other programs that may stop traffic between containers.
 final class RoutingVeto {
-    /// The priority of the kernel's own rule for the main table.
-    private static final int MAIN_PRIORITY = 32766;
-
     private static final Set<Route.Type> REFUSING =
             Set.of(Route.Type.BLACKHOLE, Route.Type.UNREACHABLE, Route.Type.PROHIBIT);
 
@@ -51,14 +48,12 @@ final class RoutingVeto {
         for (RuleEntry entry : rules) {
             Rule rule = entry.rule();
             boolean isOurs = entry.protocol() == RtnetlinkConstants.RTPROT_WARREN;
-            boolean usesMain =
-                    rule.action() == Rule.Action.LOOKUP
-                            && rule.table() == RtnetlinkConstants.RT_TABLE_MAIN;
+            boolean usesMain = rule.looksUpMainTable();
             if (usesMain
                     && entry.destination().contains(prefix)
                     && (isOurs
                             ? entry.selectors().equals(RuleEntry.Selectors.NONE)
-                            : rule.priority() == MAIN_PRIORITY)) {
+                            : rule.priority() == Rule.MAIN_PRIORITY)) {
                 return null;
             }
             if (!isOurs && !usesMain && mayStop(entry, prefix)) {

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.fastpath;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Map;
+import warren.agent.fastpath.Filters.Slot;
+import warren.agent.kernel.NodeNetwork;
+import warren.linux.bpf.BpfProgram;
+
+/// The tc filters that stop traffic on Warren's links while the nftables ruleset is missing. They
+/// outlive the agent, and run while the [Marker] link [NodeNetwork#FAIL_CLOSED_LINK] exists.
+/// Confined to the reconcile loop.
+public final class FailClosedFilters implements AutoCloseable {
+    private static final Marker MARKER = new Marker(NodeNetwork.FAIL_CLOSED_LINK, "wxsafe");
+
+    private final Programs programs;
+    private final Map<Slot, BpfProgram> slots;
+
+    private FailClosedFilters(Programs programs) {
+        this.programs = programs;
+        this.slots =
+                Map.of(
+                        Slot.FAIL_CLOSED_INGRESS, programs.object().program("wr_ingress"),
+                        Slot.FAIL_CLOSED_EGRESS, programs.object().program("wr_egress"));
+    }
+
+    /// Loads the programs, without attaching them.
+    ///
+    /// @throws IOException if the kernel lacks a feature, or this process a privilege
+    public static FailClosedFilters load() throws IOException {
+        return new FailClosedFilters(Programs.load("fail_closed"));
+    }
+
+    public Filters present() throws IOException {
+        return new Filters(programs.tc());
+    }
+
+    /// Attaches the filters to these links, or replaces those of an earlier agent.
+    ///
+    /// @return false if another program's qdisc or filter may let packets bypass a filter
+    public boolean attach(Filters present, Collection<Integer> links) throws IOException {
+        MARKER.turnOn(programs.object(), programs.links());
+        for (int link : links) {
+            for (Map.Entry<Slot, BpfProgram> slot : slots.entrySet()) {
+                present.attach(link, slot.getKey(), slot.getValue());
+            }
+        }
+        return links.stream().noneMatch(present::isShared);
+    }
+
+    /// Like [#attach] for one link that has no qdisc yet, but reads nothing from the kernel.
+    public void attachToNew(int link) throws IOException {
+        programs.tc().addClsact(link);
+        for (Map.Entry<Slot, BpfProgram> slot : slots.entrySet()) {
+            slot.getKey().replace(programs.tc(), link, slot.getValue());
+        }
+    }
+
+    @Override
+    public void close() {
+        programs.close();
+    }
+}

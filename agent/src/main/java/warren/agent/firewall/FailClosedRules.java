@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.firewall;
+
+import warren.agent.firewall.NftScript.Hook;
+
+/// Gets packets past the tc filters of `fail_closed.c`, which stop all other packets on Warren's
+/// links. Overlay traffic therefore needs this table.
+final class FailClosedRules {
+    /// Bits of the packet mark, also in `common.h`. The filter needs all three, so that another
+    /// program's mark is not mistaken for them.
+    static final int CHECKED = 0xa400_0000;
+
+    private FailClosedRules() {}
+
+    /// Add this rule before any rule that accepts a packet from Warren's links.
+    static void addIngress(NftScript script) {
+        script.add(
+                Hook.PREROUTING, "meta pkttype broadcast iifname @wr_inside meta pkttype set host");
+    }
+
+    /// Accepts the packets for Warren's links, so add these rules after any that drop such packets.
+    static void addEgress(NftScript script) {
+        script.add(
+                Hook.POSTROUTING,
+                """
+                oifname "lo" accept
+                oifname @wr_inside meta mark set meta mark | %#x accept
+                """
+                        .formatted(CHECKED));
+    }
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import warren.agent.container.Container;
+import warren.agent.fastpath.FailClosedFilters;
+import warren.agent.fastpath.Filters;
+import warren.agent.host.Host;
+import warren.agent.kernel.Kernel;
+import warren.agent.kernel.NodeNetwork;
+import warren.agent.kernel.PolicyRules;
+import warren.agent.kernel.Snapshot;
+import warren.agent.kernel.VxlanDevice;
+import warren.agent.map.NetworkMap;
+import warren.linux.route.Link;
+
+/// Ensures that overlay traffic stops while the ruleset is missing. It puts [FailClosedFilters] on
+/// Warren's links, and asks for the dropping [PolicyRules] if a link may lack those filters.
+/// Confined to the reconcile loop.
+final class FailClosedStep {
+    private static final Logger LOG = System.getLogger(FailClosedStep.class.getName());
+
+    /// How long a new CNI container's link stays without a qdisc. CNI's `bandwidth` plugin runs
+    /// after Warren's plugin, and fails if the link already has an ingress qdisc. Runtimes do not
+    /// signal when all plugins have run.
+    private static final long CNI_DELAY_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Host host;
+    private final Kernel kernel;
+    private @Nullable FailClosedFilters filters;
+
+    /// Why a link may lack working filters; null if only the links of CNI containers may.
+    private @Nullable String obstacle;
+
+    /// Whether the ruleset sets the mark that the dropping rules need, as of the last [#readHost].
+    private boolean marksForRouting;
+
+    /// When each CNI container that is still waiting was first seen, by link index.
+    private Map<Integer, Long> waiting = Map.of();
+
+    FailClosedStep(Host host, Kernel kernel) {
+        this.host = host;
+        this.kernel = kernel;
+    }
+
+    /// Decides on [#marksForRouting]. The mark outlasts the rules that need it by one pass.
+    void readHost(NetworkMap map) throws IOException {
+        if (filters == null) {
+            try {
+                filters = host.loadFailClosedFilters();
+            } catch (IOException e) {
+                setObstacle(String.valueOf(e.getMessage()));
+            }
+        }
+        marksForRouting = needsRules(map) || PolicyRules.anyDrops(kernel.rules());
+    }
+
+    boolean marksForRouting() {
+        return marksForRouting;
+    }
+
+    /// Whether to install the dropping rules now.
+    boolean wantsRules(NetworkMap map) {
+        return marksForRouting && needsRules(map);
+    }
+
+    /// The rules stay while any CNI container runs, because otherwise each start of such a
+    /// container would reload the ruleset twice.
+    private boolean needsRules(NetworkMap map) {
+        return obstacle != null || map.local().containers().stream().anyMatch(Container::isCni);
+    }
+
+    /// Whether only a full pass can add or remove the dropping rules and their mark.
+    boolean isOutdated(NetworkMap map) {
+        return needsRules(map) != marksForRouting;
+    }
+
+    /// Whether a container is waiting for [#CNI_DELAY_NANOS], whose end causes no kernel event.
+    boolean isWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /// Whether [#apply] is about to turn the filters on for the first time.
+    boolean isStarting(Snapshot snapshot) {
+        return filters != null && snapshot.link(NodeNetwork.FAIL_CLOSED_LINK) == null;
+    }
+
+    /// Attaches the filters to all of Warren's links. Call it before new links come up, because a
+    /// running link drops what it sends while the kernel adds a qdisc.
+    void apply(NetworkMap map, Snapshot snapshot, Link tunnel) {
+        if (filters == null) {
+            return;
+        }
+        try {
+            Filters present = filters.present();
+            boolean complete = filters.attach(present, links(map, snapshot, tunnel, present));
+            setObstacle(complete ? null : "another program has a tc filter on a link of Warren's");
+        } catch (IOException e) {
+            setObstacle(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /// Like [#apply], for the new link of one container.
+    void add(Container container, Link link) throws IOException {
+        if (filters != null && !container.isCni()) {
+            try {
+                filters.attachToNew(link.index());
+            } catch (IOException e) {
+                if (obstacle == null) { // otherwise the dropping rules already cover the link
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private List<Integer> links(NetworkMap map, Snapshot snapshot, Link tunnel, Filters present) {
+        Map<String, Link> byName = snapshot.linksByName();
+        List<Integer> links = new ArrayList<>(List.of(tunnel.index()));
+        for (String name : List.of(VxlanDevice.NAME, NodeNetwork.DEVICE_LINK)) {
+            Link link = byName.get(name);
+            if (link != null && Snapshot.isOurs(link)) {
+                links.add(link.index());
+            }
+        }
+        long nowNanos = host.nanoTime();
+        Map<Integer, Long> stillWaiting = new HashMap<>();
+        for (Container container : map.local().containers()) {
+            Link link = byName.get(container.hostInterface());
+            if (link == null) {
+                continue;
+            }
+            long seenNanos = waiting.getOrDefault(link.index(), nowNanos);
+            if (container.isCni()
+                    && !present.hasQdisc(link.index())
+                    && nowNanos - seenNanos < CNI_DELAY_NANOS) {
+                stillWaiting.put(link.index(), seenNanos);
+            } else {
+                links.add(link.index());
+            }
+        }
+        waiting = stillWaiting;
+        return links;
+    }
+
+    private void setObstacle(@Nullable String next) {
+        if (next != null && obstacle == null) {
+            LOG.log(Level.INFO, "using routing rules to fail closed reason={0}", next);
+        }
+        obstacle = next;
+    }
+
+    /// The attached filters keep running.
+    void close() {
+        if (filters != null) {
+            filters.close();
+        }
+    }
+}
