@@ -165,6 +165,25 @@ final class DockerRulesTest {
     }
 
     @Test
+    void aRuleInANetworksLabelsClosesItsContainers() {
+        docker(
+                "network",
+                "create",
+                "--driver=warren",
+                "--ipam-driver=warren",
+                "--subnet=10.100.202.0/24",
+                "--label=warren.allow=web",
+                "tagged");
+        run(cluster.onB, "member", "--network=tagged").orFail();
+
+        cluster.b.awaitProblem("its network tagged has a label for an access rule");
+        String list = cluster.b.warren("containers").out();
+        assertTrue(list.matches("(?s).*member[^\\n]*none.*"), list);
+        docker("rm", "--force", "member");
+        docker("network", "rm", "tagged");
+    }
+
+    @Test
     void anotherDockerNetworkOnAnInternalSubnetHasNoExternalAccess() {
         String subnet = "--subnet=10.100.201.0/24";
         cluster.b.warren("network", "create", "--internal", subnet, "sealed").orFail();

@@ -336,14 +336,7 @@ public final class Attachments implements AddressPool, Feature {
     ///
     /// @param found see [Containers#settleRules]
     public void settleRules(Map<String, Optional<AccessRule>> found) throws IOException {
-        boolean due =
-                all().stream()
-                        .anyMatch(
-                                it -> {
-                                    Optional<AccessRule> rule = found.get(it.name());
-                                    return rule != null && it.accepts(rule.orElse(null));
-                                });
-        if (due) {
+        if (all().stream().anyMatch(it -> !it.settled(found).equals(it))) {
             run(
                     () -> {
                         if (containers.settleRules(found)) {

@@ -92,7 +92,7 @@ public record CniNetwork(
         return ProblemCode.NETWORK_CONFLICT
                 .of("containers use a different network named " + network)
                 .because(
-                        "they were started before the cluster had that network: "
+                        "they were started before the cluster had that network, or before an upgrade: "
                                 + NameList.of(containers, 5))
                 .fix("restart these containers on this node");
     }

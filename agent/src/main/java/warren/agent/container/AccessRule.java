@@ -138,6 +138,11 @@ public record AccessRule(List<Entry> entries) {
     }
 
     /// The normal form, which [#parse] reads.
+    /// Whether the rule is `*`, which admits as much as no rule.
+    public boolean isOpen() {
+        return toString().equals(ANYONE);
+    }
+
     @Override
     public String toString() {
         return entries.isEmpty()

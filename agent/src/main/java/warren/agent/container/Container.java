@@ -3,6 +3,8 @@ package warren.agent.container;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
 import warren.control.text.NameHash;
@@ -128,12 +130,19 @@ public record Container(
         return namespace == null && title().equals(name);
     }
 
-    /// Whether a rule that the engine has revealed changes this container. A known rule is final,
-    /// so that incomplete information never lifts it.
+    /// This container with the rule that its engine has revealed. A known restriction is final, so
+    /// that incomplete information never lifts it.
     ///
-    /// @param found null if the engine knows no rule
-    public boolean accepts(@Nullable AccessRule found) {
-        return rulePending || (rule == null && found != null);
+    /// @param found by name; empty for a container without a rule
+    public Container settled(Map<String, Optional<AccessRule>> found) {
+        Optional<AccessRule> next = found.get(name);
+        if (next == null) {
+            return this;
+        }
+        boolean isOpen = rule == null || rule.isOpen();
+        return rulePending || (isOpen && next.isPresent() && !next.get().equals(rule))
+                ? withRule(next.orElse(null))
+                : this;
     }
 
     /// Whether a user may choose this name. Engines use names outside this set, so that users

@@ -3,11 +3,13 @@ package warren.agent.container;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.address.AddressPlan;
@@ -22,9 +24,11 @@ final class ContainerStore {
     private final ContainerFile file;
     private final RuleFile rules;
 
-    // Whether the files may differ from memory.
+    /// Whether the containers' files may differ from memory.
     private boolean containersUnsaved;
-    private boolean planUnsaved;
+
+    /// The addresses as they were last read or written; null if the file may differ from that.
+    private byte @Nullable [] savedPlan;
 
     ContainerStore(StateDirectory directory, RuleFile rules) {
         this.directory = directory;
@@ -45,23 +49,21 @@ final class ContainerStore {
     AddressPlan loadPlan(OverlayNetwork network, NodeId self, RandomGenerator random)
             throws IOException {
         byte[] saved = directory.read(NodeFiles.ADDRESSES);
-        if (saved == null) {
-            return new AddressPlan(network, self, random);
-        }
         try {
-            return AddressPlan.parse(saved, network, self, random);
+            AddressPlan plan =
+                    saved == null
+                            ? new AddressPlan(network, self, random)
+                            : AddressPlan.parse(saved, network, self, random);
+            savedPlan = plan.toBytes();
+            return plan;
         } catch (IllegalArgumentException e) {
             throw new IOException(
                     "cannot use " + directory.path(NodeFiles.ADDRESSES) + ": " + e.getMessage(), e);
         }
     }
 
-    void containersChanged(boolean changed) {
-        containersUnsaved |= changed;
-    }
-
-    void planChanged(boolean changed) {
-        planUnsaved |= changed;
+    void containersChanged() {
+        containersUnsaved = true;
     }
 
     /// Writes the unsaved files. Each step relies on the steps before it, so a failure skips the
@@ -75,9 +77,11 @@ final class ContainerStore {
             file.save(all);
             containersUnsaved = false;
         }
-        if (planUnsaved) {
-            directory.write(NodeFiles.ADDRESSES, plan.toBytes());
-            planUnsaved = false;
+        byte[] addresses = plan.toBytes();
+        if (!Arrays.equals(addresses, savedPlan)) {
+            savedPlan = null;
+            directory.write(NodeFiles.ADDRESSES, addresses);
+            savedPlan = addresses;
         }
         Set<String> allocated = plan.allocations().keySet();
         rules.retain(it -> attached.containsKey(it) || allocated.contains(it));

@@ -95,11 +95,10 @@ public final class Containers {
     /// was never attached because the agent stopped in between. An engine releases its own. The
     /// first full pass saves the result, so that the agent also starts with a full disk.
     private void matchPlanToContainers() {
-        boolean any = false;
         for (Container container : attached.values()) {
-            any |= plan.adopt(container.name(), container.address());
+            boolean _ = plan.adopt(container.name(), container.address());
         }
-        store.planChanged(releaseUnattached(List.copyOf(plan.allocations().keySet())) || any);
+        releaseUnattached(List.copyOf(plan.allocations().keySet()));
     }
 
     /// See [AddressPlan#avoid].
@@ -133,27 +132,23 @@ public final class Containers {
         rules.set(name, rule);
     }
 
-    /// Applies the rules that an engine has revealed for running containers, in memory. A container
-    /// that already has a rule keeps it. The next write or sweep saves the change, so that a full
+    /// Applies the rules that an engine has revealed for running containers, in memory. See
+    /// [Container#settled]. The next write or sweep saves the change, so that a full
     /// disk delays no rule.
     ///
     /// @param found by name; empty for a container without a rule
     /// @return whether any container has changed
     public boolean settleRules(Map<String, Optional<AccessRule>> found) {
-        boolean changed = false;
-        for (Container container : all()) {
-            Optional<AccessRule> rule = found.get(container.name());
-            if (rule != null && container.accepts(rule.orElse(null))) {
-                attached.computeIfPresent(
-                        container.name(), (_, it) -> it.withRule(rule.orElse(null)));
-                changed = true;
-            }
+        List<Container> before = all();
+        attached.replaceAll((_, it) -> it.settled(found));
+        boolean changed = !before.equals(all());
+        if (changed) {
+            store.containersChanged();
         }
-        store.containersChanged(changed);
         return changed;
     }
 
-    public Collection<Container> all() {
+    public List<Container> all() {
         return List.copyOf(attached.values());
     }
 
@@ -205,6 +200,7 @@ public final class Containers {
     /// @return the containers that lost an address conflict with another node
     public List<AddressPlan.Conflict> settle(Collection<Member> others, long nowNanos)
             throws IOException {
+
         byte[] before = plan.toBytes();
         releaseExpired(nowNanos);
         List<AddressPlan.Conflict> conflicts = new ArrayList<>(plan.resolve(others, nowNanos));
@@ -221,9 +217,7 @@ public final class Containers {
                                 instanceof AddressPlan.Allocation.Wait(long untilNanos)
                         ? OptionalLong.of(untilNanos)
                         : OptionalLong.empty();
-        if (!Arrays.equals(before, plan.toBytes())) {
-            savePlan();
-        }
+        flushIfPlanDiffers(before);
         return conflicts;
     }
 
@@ -313,7 +307,7 @@ public final class Containers {
                                 name, wanted == null ? null : wanted.address(), others, nowNanos)
                         : plan.allocateIn(wanted, name, others, nowNanos);
         try {
-            savePlan();
+            flush();
         } catch (IOException e) {
             if (!held) { // the caller does not learn the address, so it would never release it
                 boolean _ = plan.release(name);
@@ -358,6 +352,7 @@ public final class Containers {
     /// Makes the allocations of one kind match the addresses that their owner has saved. An address
     /// that something else has taken meanwhile stays with that.
     public void matchHeld(Predicate<String> kind, Map<String, IpAddress> saved) throws IOException {
+
         byte[] before = plan.toBytes();
         plan.allocations().keySet().stream()
                 .filter(key -> kind.test(key) && !saved.containsKey(key))
@@ -368,14 +363,12 @@ public final class Containers {
                 boolean _ = plan.adopt(held.getKey(), held.getValue());
             }
         }
-        if (!Arrays.equals(before, plan.toBytes())) {
-            savePlan();
-        }
+        flushIfPlanDiffers(before);
     }
 
     /// Moves an engine's address to another name. Idempotent.
     public void rename(String name, String next) throws IOException {
-        store.planChanged(plan.rename(name, next));
+        boolean _ = plan.rename(name, next);
         flush();
     }
 
@@ -414,7 +407,7 @@ public final class Containers {
     }
 
     public void save() throws IOException {
-        store.containersChanged(true);
+        store.containersChanged();
         flush();
     }
 
@@ -499,7 +492,7 @@ public final class Containers {
     private void rollBack(Container container, IOException failure) {
         try {
             attacher.detach(container);
-            store.planChanged(releaseUnattached(List.of(container.name())));
+            releaseUnattached(List.of(container.name()));
             flush();
         } catch (IOException e) {
             failure.addSuppressed(e);
@@ -508,7 +501,9 @@ public final class Containers {
 
     /// Frees a reserved address that will not be used.
     public void release(String name) throws IOException {
-        store.planChanged(!attached.containsKey(name) && plan.release(name));
+        if (!attached.containsKey(name)) {
+            boolean _ = plan.release(name);
+        }
         flush();
     }
 
@@ -549,19 +544,21 @@ public final class Containers {
                 }
             }
         } finally {
-            store.containersChanged(!detached.isEmpty());
-            store.planChanged(releaseUnattached(names));
+            if (!detached.isEmpty()) {
+                store.containersChanged();
+            }
+            releaseUnattached(names);
             leases.remember(detached.stream().filter(it -> it.namespace() == null).toList());
         }
     }
 
-    /// Skips the addresses that an engine holds. Returns whether the plan has changed.
-    private boolean releaseUnattached(List<String> names) {
-        boolean any = false;
+    /// Skips the addresses that an engine holds.
+    private void releaseUnattached(List<String> names) {
         for (String name : names) {
-            any |= Container.isName(name) && !attached.containsKey(name) && plan.release(name);
+            if (Container.isName(name) && !attached.containsKey(name)) {
+                boolean _ = plan.release(name);
+            }
         }
-        return any;
     }
 
     /// Detaches containers whose namespace is gone, and gives containers that lost their interface
@@ -613,9 +610,11 @@ public final class Containers {
         }
     }
 
-    private void savePlan() throws IOException {
-        store.planChanged(true);
-        flush();
+    /// For the callers that run in every pass, which a write that failed earlier must not end.
+    private void flushIfPlanDiffers(byte[] before) throws IOException {
+        if (!Arrays.equals(before, plan.toBytes())) {
+            flush();
+        }
     }
 
     private void flush() throws IOException {

@@ -172,6 +172,21 @@ record DockerContainer(
                 options);
     }
 
+    DockerContainer withOptions(Map<String, RuleSetting> next) {
+        return new DockerContainer(
+                name,
+                state,
+                stop,
+                labels,
+                description,
+                mount,
+                networkMode,
+                resolverFiles,
+                endpoints,
+                networks,
+                Map.copyOf(next));
+    }
+
     DockerContainer without(String networkId) {
         return new DockerContainer(
                 name,

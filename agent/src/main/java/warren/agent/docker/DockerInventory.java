@@ -44,6 +44,7 @@ final class DockerInventory {
     /// The containers that a resync has listed, until an inspection of them succeeds.
     private final Set<String> unknown = new HashSet<>();
 
+    private final NetworkLabels networkLabels;
     private final StopSignals signals;
     private final Supplier<Map<String, Availability>> published;
     private boolean failed;
@@ -64,6 +65,7 @@ final class DockerInventory {
         this.signals = new StopSignals(clock);
         this.published = published;
         this.docker = docker;
+        this.networkLabels = new NetworkLabels(docker);
         this.background = background;
         this.loop = loop;
     }
@@ -87,6 +89,7 @@ final class DockerInventory {
     void resync(Set<String> ids) {
         failed = false;
         containers.keySet().retainAll(ids);
+        networkLabels.clear();
         signals.retain(ids);
         unknown.retainAll(ids);
         failures.keySet().retainAll(ids);
@@ -265,7 +268,7 @@ final class DockerInventory {
         if (!response.isSuccess()) {
             throw new IOException(response.message());
         }
-        DockerContainer container = DockerContainer.parse(response.body());
+        DockerContainer container = networkLabels.apply(DockerContainer.parse(response.body()));
         return container.needsDescription() ? describe(id, container) : container;
     }
 

@@ -50,7 +50,7 @@ final class DockerProblems {
                 .because(reason)
                 .fix("correct that mistake, and recreate " + container)
                 .fix(
-                        "if the mistake is in the image, set the network option warren.allow, which overrides labels");
+                        "if a wrong label comes from the image, set the network option warren.allow, which overrides labels");
     }
 
     static Diagnosis ruleOnSidecar(String sidecar, String owner) {

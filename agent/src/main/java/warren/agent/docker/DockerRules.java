@@ -29,8 +29,6 @@ record DockerRules(
         List<Diagnosis> notes) {
     static final DockerRules NONE = new DockerRules(Map.of(), Map.of(), List.of());
 
-    private static final RuleSetting OPEN = new RuleSetting.Valid(AccessRule.parse("*"));
-
     /// @param containers by ID
     /// @param keys the keys of the endpoints that are on Warren networks
     static DockerRules of(
@@ -86,18 +84,23 @@ record DockerRules(
     /// protect the sidecar.
     private void addSidecar(RunningContainer sidecar) {
         RuleSetting label = sidecar.container().labels().rule();
-        if (label instanceof RuleSetting.Absent || label.equals(OPEN)) {
+        if (label instanceof RuleSetting.Absent
+                || (label instanceof RuleSetting.Valid(AccessRule own) && own.isOpen())) {
             return;
         }
         for (DockerContainer.Endpoint endpoint : sidecar.owner().endpoints()) {
-            Optional<AccessRule> rule = rules.get(endpoint.key());
-            if (rule != null && rule.isEmpty()) {
+            if (isOpen(endpoint.key())) {
                 close(
                         endpoint.key(),
                         DockerProblems.ruleOnSidecar(
                                 sidecar.container().name(), sidecar.owner().name()));
             }
         }
+    }
+
+    private boolean isOpen(String key) {
+        Optional<AccessRule> rule = rules.get(key);
+        return rule != null && rule.map(AccessRule::isOpen).orElse(true);
     }
 
     private void close(String key, Diagnosis reason) {
@@ -110,7 +113,7 @@ record DockerRules(
         List<Diagnosis> all = new ArrayList<>(notes);
         for (Container container : attached) {
             Diagnosis reason = closed.get(container.name());
-            if (Optional.empty().equals(rules.get(container.name())) && !container.rulePending()) {
+            if (isOpen(container.name()) && !container.rulePending()) {
                 reason = DockerProblems.closedEarlier(container.title());
             }
 

@@ -70,6 +70,13 @@ sealed interface RuleSetting {
         }
     }
 
+    static RuleSetting onNetwork(String network) {
+        return invalid(
+                "its network "
+                        + network
+                        + " has a label for an access rule, which belongs on the container");
+    }
+
     /// Whether Warren does not know a label that may be meant to restrict access.
     static boolean isMisspeltLabel(String key) {
         return !key.equals(AccessRule.OPTION)

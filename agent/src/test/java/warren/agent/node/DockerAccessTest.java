@@ -235,9 +235,10 @@ class DockerAccessTest {
         assertEquals(List.of(), node.serverLinks());
     }
 
-    @Test
-    void aLabelOnASidecarClosesAnOpenMainContainer() throws IOException {
-        run(NOTHING, NOTHING);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLabelOnASidecarClosesAnOpenMainContainer(boolean explicit) throws IOException {
+        run(NOTHING, explicit ? allow("*") : NOTHING);
         docker.runSidecar("exporter", "db", allow("web"));
         inspect();
         assertEquals(Set.of(), node.admitted());
