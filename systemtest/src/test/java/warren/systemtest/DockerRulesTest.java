@@ -176,7 +176,7 @@ final class DockerRulesTest {
                 "tagged");
         run(cluster.onB, "member", "--network=tagged").orFail();
 
-        cluster.b.awaitProblem("its network tagged has a label for an access rule");
+        cluster.b.awaitProblem("its network tagged has the label warren.allow");
         String list = cluster.b.warren("containers").out();
         assertTrue(list.matches("(?s).*member[^\\n]*none.*"), list);
         docker("rm", "--force", "member");

@@ -137,12 +137,12 @@ public record AccessRule(List<Entry> entries) {
                 "unknown option \"" + key + "\"; Warren's only option is " + OPTION);
     }
 
-    /// The normal form, which [#parse] reads.
     /// Whether the rule is `*`, which admits as much as no rule.
     public boolean isOpen() {
         return toString().equals(ANYONE);
     }
 
+    /// The normal form, which [#parse] reads.
     @Override
     public String toString() {
         return entries.isEmpty()

@@ -610,7 +610,7 @@ public final class Containers {
         }
     }
 
-    /// For the callers that run in every pass, which a write that failed earlier must not end.
+    /// Writes only after a change, so that an earlier failed write does not fail every pass.
     private void flushIfPlanDiffers(byte[] before) throws IOException {
         if (!Arrays.equals(before, plan.toBytes())) {
             flush();

@@ -17,6 +17,7 @@ import warren.agent.dns.ResolverFiles;
 /// @param networkMode `container:ID` for a sidecar, which uses that container's network namespace
 /// @param networks the names of its networks. Unlike the endpoints, they remain while it is stopped
 /// @param options by network name, for each connection with an option that is not Docker's own
+/// @param labelledNetworks see [NetworkLabels#restricting]
 record DockerContainer(
         String name,
         DockerState state,
@@ -28,7 +29,8 @@ record DockerContainer(
         ResolverFiles resolverFiles,
         List<Endpoint> endpoints,
         Set<String> networks,
-        Map<String, RuleSetting> options) {
+        Map<String, RuleSetting> options,
+        Set<String> labelledNetworks) {
     /// Docker registers no names on these networks.
     private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
 
@@ -82,7 +84,8 @@ record DockerContainer(
                         inspect.path("ResolvConfPath").stringValue("")),
                 endpoints,
                 Set.copyOf(inspect.at("/NetworkSettings/Networks").propertyNames()),
-                Map.copyOf(options));
+                Map.copyOf(options),
+                Set.of());
     }
 
     /// The short ID and host name are in `Aliases` before Docker 25, and in `DNSNames` since.
@@ -135,7 +138,8 @@ record DockerContainer(
                 resolverFiles,
                 endpoints,
                 networks,
-                options);
+                options,
+                labelledNetworks);
     }
 
     /// The ID of the container whose network namespace this sidecar has joined; otherwise empty.
@@ -169,10 +173,11 @@ record DockerContainer(
                 resolverFiles,
                 endpoints,
                 networks,
-                options);
+                options,
+                labelledNetworks);
     }
 
-    DockerContainer withOptions(Map<String, RuleSetting> next) {
+    DockerContainer withLabelledNetworks(Set<String> next) {
         return new DockerContainer(
                 name,
                 state,
@@ -184,7 +189,8 @@ record DockerContainer(
                 resolverFiles,
                 endpoints,
                 networks,
-                Map.copyOf(next));
+                options,
+                Set.copyOf(next));
     }
 
     DockerContainer without(String networkId) {
@@ -199,6 +205,7 @@ record DockerContainer(
                 resolverFiles,
                 endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList(),
                 networks,
-                options);
+                options,
+                labelledNetworks);
     }
 }

@@ -268,7 +268,8 @@ final class DockerInventory {
         if (!response.isSuccess()) {
             throw new IOException(response.message());
         }
-        DockerContainer container = networkLabels.apply(DockerContainer.parse(response.body()));
+        DockerContainer container = DockerContainer.parse(response.body());
+        container = container.withLabelledNetworks(networkLabels.restricting(container));
         return container.needsDescription() ? describe(id, container) : container;
     }
 

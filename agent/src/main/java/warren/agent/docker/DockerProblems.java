@@ -63,6 +63,17 @@ final class DockerProblems {
                 .fix("give the rule to " + owner + ", and recreate both containers");
     }
 
+    static Diagnosis ruleOnNetwork(String container, String network) {
+        return ProblemCode.RULE_IGNORED
+                .of("container " + container + " accepts no connections")
+                .because(
+                        "its network "
+                                + network
+                                + " has the label warren.allow or a similar one, but Warren reads rules only from containers")
+                .fix("move the label to " + container + ", and recreate the container")
+                .fix("if no rule was meant, create " + network + " again without the label");
+    }
+
     static Diagnosis closedEarlier(String container) {
         return ProblemCode.RULE_IGNORED
                 .of("container " + container + " accepts no connections")

@@ -51,10 +51,14 @@ record DockerRules(
                 RuleSetting option =
                         option(container, endpoint.network(), kept.get(id, endpoint.network()));
                 usesLabel |= option == null;
-                set(
-                        endpoint.key(),
-                        container.name(),
-                        option == null ? container.labels().rule() : option);
+                RuleSetting setting = option == null ? container.labels().rule() : option;
+                set(endpoint.key(), container.name(), setting);
+                if (setting instanceof RuleSetting.Absent
+                        && container.labelledNetworks().contains(endpoint.network())) {
+                    close(
+                            endpoint.key(),
+                            DockerProblems.ruleOnNetwork(container.name(), endpoint.network()));
+                }
             }
         }
         if (!usesLabel
@@ -83,9 +87,7 @@ record DockerRules(
     /// A sidecar listens at the addresses of its main container, so only that container's rule can
     /// protect the sidecar.
     private void addSidecar(RunningContainer sidecar) {
-        RuleSetting label = sidecar.container().labels().rule();
-        if (label instanceof RuleSetting.Absent
-                || (label instanceof RuleSetting.Valid(AccessRule own) && own.isOpen())) {
+        if (!sidecar.container().labels().rule().restricts()) {
             return;
         }
         for (DockerContainer.Endpoint endpoint : sidecar.owner().endpoints()) {

@@ -2,8 +2,9 @@
 package warren.agent.docker;
 
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Finds access rules that a user has put into the labels of a Docker network. Docker does not pass
@@ -18,29 +19,28 @@ final class NetworkLabels {
         this.docker = docker;
     }
 
-    /// Closes the container's connections to such networks, unless they have an option.
-    DockerContainer apply(DockerContainer container) throws IOException {
-        Map<String, RuleSetting> options = new HashMap<>(container.options());
+    /// The names of the container's networks whose labels may be meant to restrict access.
+    Set<String> restricting(DockerContainer container) throws IOException {
+        Set<String> names = new HashSet<>();
         for (DockerContainer.Endpoint endpoint : container.endpoints()) {
-            if (!options.containsKey(endpoint.network()) && hasRule(endpoint.networkId())) {
-                options.put(endpoint.network(), RuleSetting.onNetwork(endpoint.network()));
+            if (restricts(endpoint.networkId())) {
+                names.add(endpoint.network());
             }
         }
-        return container.withOptions(options);
+        return names;
     }
 
-    private boolean hasRule(String id) throws IOException {
-        Boolean hasRule = known.get(id);
-        if (hasRule == null) {
+    private boolean restricts(String id) throws IOException {
+        Boolean restricts = known.get(id);
+        if (restricts == null) {
             DockerApi.Response network = docker.get("/networks/" + id);
-            if (!network.isSuccess() && network.status() != 404) {
+            if (!network.isSuccess()) {
                 throw new IOException(network.message());
             }
-            hasRule =
-                    !RuleSetting.ofLabels(network.body().path("Labels")).equals(RuleSetting.ABSENT);
-            known.put(id, hasRule);
+            restricts = RuleSetting.ofLabels(network.body().path("Labels")).restricts();
+            known.put(id, restricts);
         }
-        return hasRule;
+        return restricts;
     }
 
     /// Forgets all networks, because some may have been removed.

@@ -12,7 +12,6 @@ import warren.control.text.UserText;
 
 /// What a container's labels, or the options of one of its connections, say about its access rule.
 sealed interface RuleSetting {
-    RuleSetting ABSENT = new Absent();
 
     /// Docker adds options with this prefix itself.
     String DOCKER_PREFIX = "com.docker.";
@@ -28,6 +27,11 @@ sealed interface RuleSetting {
 
     /// The container must stay closed, because the user may have meant any rule.
     record Invalid(String reason) implements RuleSetting {}
+
+    /// Whether the user may have meant to keep any client out.
+    default boolean restricts() {
+        return this instanceof Valid(AccessRule rule) ? !rule.isOpen() : this instanceof Invalid;
+    }
 
     /// The rule among the options of Warren's driver; null if there is none.
     ///
@@ -45,7 +49,7 @@ sealed interface RuleSetting {
     static RuleSetting ofOptions(JsonNode options) {
         try {
             AccessRule rule = parseOptions(options);
-            return rule == null ? ABSENT : new Valid(rule);
+            return rule == null ? new Absent() : new Valid(rule);
         } catch (IllegalArgumentException e) {
             return invalid("its connection has a wrong option: " + e.getMessage());
         }
@@ -59,7 +63,7 @@ sealed interface RuleSetting {
             }
         }
         if (!labels.has(AccessRule.OPTION)) {
-            return ABSENT;
+            return new Absent();
         }
         try {
             String text = labels.path(AccessRule.OPTION).stringValue("");
@@ -68,13 +72,6 @@ sealed interface RuleSetting {
         } catch (IllegalArgumentException e) {
             return invalid("the label " + AccessRule.OPTION + " is wrong: " + e.getMessage());
         }
-    }
-
-    static RuleSetting onNetwork(String network) {
-        return invalid(
-                "its network "
-                        + network
-                        + " has a label for an access rule, which belongs on the container");
     }
 
     /// Whether Warren does not know a label that may be meant to restrict access.

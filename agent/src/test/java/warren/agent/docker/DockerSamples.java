@@ -36,6 +36,7 @@ public final class DockerSamples {
                                 DockerProblems.ruleInvalid("db", MISSPELT),
                                 DockerProblems.labelUnused("db", MISSPELT),
                                 DockerProblems.ruleOnSidecar("db", "vpn"),
+                                DockerProblems.ruleOnNetwork("db", "shop"),
                                 DockerProblems.labelsUnread("db", "timed out"),
                                 DockerProblems.cannotUpdate(
                                         new IOException(
