@@ -14,8 +14,9 @@
 #define NET32(value) __builtin_bswap32(value)
 #define HELPER(type, name, ...) static type (*const bpf_##name)(__VA_ARGS__) = (void *)BPF_FUNC_##name
 
-// The bits of the packet mark that show that the ruleset or the fast path has checked a packet. See FailClosedRules.java.
+// The first byte of a packet's mark after the ruleset or the fast path has checked the packet. See FailClosedRules.java.
 #define CHECKED 0xa4000000U
+#define CHECKED_MASK 0xff000000U
 
 typedef struct __sk_buff skb_t;
 

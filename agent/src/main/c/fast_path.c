@@ -456,7 +456,7 @@ INLINE int encrypt(skb_t *skb, const struct packet *packet) {
     if (!rewrite(skb, packet)) {
         return TC_ACT_SHOT;
     }
-    skb->mark |= CHECKED;
+    skb->mark = CHECKED;
     if (!skb->gso_size || packet->protocol != IPPROTO_TCP) {
         return bpf_redirect(packet->to->link, 0);
     }
@@ -575,7 +575,7 @@ INLINE int decapsulate(skb_t *skb, struct packet *packet) {
     if (packet->from->bridged) {
         if (packet->from->lan == skb->ifindex) {
             // br_netfilter may have attached a conntrack entry. Most kernels remove it only in the veth driver.
-            skb->mark |= CHECKED;
+            skb->mark = CHECKED;
             return prepare_delivery(skb, packet) ? bpf_redirect(packet->to->link, 0) : TC_ACT_SHOT;
         }
         bpf_skb_change_type(skb, PACKET_HOST); // a port need not have the bridge's address
@@ -614,7 +614,7 @@ SECTION("wr_tunnel") int from_tunnel(skb_t *skb) {
         return deliver(skb, &packet);
     }
     // Before Linux 5.13, bpf_redirect_peer may miss the added header (fixed in commit 84316ca4e100).
-    skb->mark |= CHECKED;
+    skb->mark = CHECKED;
     return prepare_delivery(skb, &packet) ? bpf_redirect_neigh(packet.to->link, NULL, 0, 0) : TC_ACT_SHOT;
 }
 

@@ -279,7 +279,7 @@ final class DockerNetworkTest {
 
     private static long pairs(WarrenNode node) {
         String links = node.machine().sh("ip -brief link");
-        return links.lines().filter(it -> it.matches("w[rx](?!fast).*")).count();
+        return links.lines().filter(it -> it.matches("w[rx](?!fast|safe).*")).count();
     }
 
     /// Includes the node's own address.

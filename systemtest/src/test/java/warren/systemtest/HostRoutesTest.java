@@ -63,7 +63,7 @@ final class HostRoutesTest {
                 () -> {
                     List<String> ours =
                             rules().lines().filter(line -> line.contains("proto 119")).toList();
-                    return ours.size() == 20
+                    return ours.size() == 3
                             && ours.stream().allMatch(line -> line.startsWith(priority + ":"));
                 });
     }

@@ -4,6 +4,9 @@ package warren.systemtest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,7 +33,20 @@ import warren.lab.WarrenNode;
 final class MissingRulesetTest {
     private static final String DB = "10.100.0.5";
     private static final String MARK_EVERYTHING =
-            "nft 'table inet own { chain marks { type filter hook prerouting priority -150; meta mark set 0x7fffffff; }; }'";
+            "nft 'table inet own { chain marks { type filter hook prerouting priority -150; meta mark set 0xffffffff; }; }'";
+
+    private static final String TWO_VLAN_TAGS =
+            """
+            import socket, struct, subprocess
+            mac = subprocess.check_output("ip -4 neighbour show 169.254.1.1".split()).split()[4]
+            ip = struct.pack("!BBHIBBH4B4B", 0x45, 0, 34, 0, 64, 17, 0, 10, 100, 200, 2, 10, 9, 0, 9)
+            checksum = 0xffff - sum(struct.unpack("!10H", ip)) % 0xffff
+            frame = bytes.fromhex(mac.decode().replace(":", "") + "020000000001 81000000 81000000 0800")
+            frame += ip[:10] + struct.pack("!H", checksum) + ip[12:]
+            link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+            link.bind(("eth0", 0))
+            link.send(frame + struct.pack("!4H", 9, 5432, 14, 0) + b"tagged")
+            """;
 
     @AutoClose private static Lan lan;
     private static WarrenNode a;
@@ -62,7 +78,7 @@ final class MissingRulesetTest {
         start(a.machine(), "web", UdpKnock.sender("web", db));
         for (WarrenNode node : List.of(a, b)) {
             start(node.machine(), "stranger", UdpKnock.sender("stranger", db));
-            // IPv6 datagrams for the host are the one thing that the kernel delivers regardless.
+            // Only IPv4, because the kernel delivers IPv6 datagrams for the host regardless.
             start(
                     node.machine(),
                     "stranger",
@@ -142,8 +158,28 @@ final class MissingRulesetTest {
         }
     }
 
+    /// From `vault`, which has an internal network, to the LAN's gateway.
+    private static void sendWithTwoVlanTags() {
+        b.inContainer("vault", "python3", "-c", TWO_VLAN_TAGS).orFail();
+    }
+
     private static String rules(WarrenNode node) {
         return node.machine().sh("(ip rule; ip -6 rule) | grep 'proto 119' || true");
+    }
+
+    /// Otherwise systemd-networkd or NetworkManager could configure such a link.
+    @Test
+    @Order(0)
+    void theUdevRuleNamesEveryLink() throws IOException {
+        String rule =
+                Files.readString(
+                        Path.of("../packaging/systemd/root/usr/lib/udev/rules.d/86-warren.rules"));
+        String names = rule.replaceFirst("(?s).*?KERNEL==\"(.*?)\".*", "$1");
+        List<String> links =
+                b.machine().sh("ip -brief link | grep -o '^w[rx][^@ ]*'").lines().toList();
+
+        assertTrue(links.contains("wxsafe"), links::toString);
+        assertEquals(List.of(), links.stream().filter(it -> !it.matches(names)).toList());
     }
 
     @Test
@@ -162,6 +198,11 @@ final class MissingRulesetTest {
                         () -> {
                             b.machine().sh("nft flush ruleset");
                             connectToTheHost();
+                            sendWithTwoVlanTags();
+                            assertEquals(
+                                    "",
+                                    b.machine().run("ping", "-c1", "-W0.1", DB).err(),
+                                    "an error would make TCP give up");
                         });
         awaitOnlyWeb();
     }
@@ -171,7 +212,7 @@ final class MissingRulesetTest {
     @Order(3)
     void routingRulesCoverLinksThatMayLackTheFilters() {
         a.container("cni:new", null);
-        assertTrue(rules(a).contains("blackhole"), "before a CNI container's link comes up");
+        assertTrue(rules(a).contains("blackhole"));
         b.machine().sh("tc filter add dev wg0 ingress bpf da bytecode '1,6 0 0 0'");
         b.stopAgent("TERM");
         b.startAgent();

@@ -193,6 +193,20 @@ final class VxlanTest {
         a.awaitPing("ca", CB);
     }
 
+    /// The fail-closed filter must remove its mark, or the host's routing rules would see it. The
+    /// host's own packets take the normal path.
+    @Test
+    void vxlanPacketsCarryNoMark() {
+        a.machine()
+                .sh(
+                        "nft 'table inet own { chain out { type filter hook output priority 0; udp dport 4789 meta mark != 0 drop; }; }'");
+        try {
+            a.machine().run("ping", "-c1", "-W2", CB).orFail();
+        } finally {
+            a.machine().sh("nft delete table inet own");
+        }
+    }
+
     /// The firewall accepts new flows, but no untracked datagrams.
     @Test
     void passesAStatefulFirewall() {

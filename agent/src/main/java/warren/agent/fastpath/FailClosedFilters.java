@@ -4,6 +4,7 @@ package warren.agent.fastpath;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import warren.agent.fastpath.Filters.Slot;
 import warren.agent.kernel.NodeNetwork;
 import warren.linux.bpf.BpfProgram;
@@ -36,17 +37,33 @@ public final class FailClosedFilters implements AutoCloseable {
         return new Filters(programs.tc());
     }
 
-    /// Attaches the filters to these links, or replaces those of an earlier agent.
+    /// Makes the egress filters pass or drop the packets that the ruleset has not marked.
+    public void setEgressOpen(boolean open) throws IOException {
+        programs.object()
+                .map("egress_open")
+                .put(Marker.ONLY_KEY, FastPath.littleEndian(4).putInt(open ? 1 : 0).array());
+    }
+
+    /// Attaches the filters to these links, or replaces those of an earlier agent. A link that
+    /// fails does not keep the others from getting their filters.
     ///
-    /// @return false if another program's qdisc or filter may let packets bypass a filter
-    public boolean attach(Filters present, Collection<Integer> links) throws IOException {
+    /// @return why packets may bypass a filter; null if they cannot
+    public @Nullable String attach(Filters present, Collection<Integer> links) throws IOException {
         MARKER.turnOn(programs.object(), programs.links());
+        String obstacle = null;
         for (int link : links) {
-            for (Map.Entry<Slot, BpfProgram> slot : slots.entrySet()) {
-                present.attach(link, slot.getKey(), slot.getValue());
+            if (present.isShared(link)) {
+                obstacle = "another program has a tc filter on one of Warren's links";
+            }
+            try {
+                for (Map.Entry<Slot, BpfProgram> slot : slots.entrySet()) {
+                    present.attach(link, slot.getKey(), slot.getValue());
+                }
+            } catch (IOException e) {
+                obstacle = String.valueOf(e.getMessage());
             }
         }
-        return links.stream().noneMatch(present::isShared);
+        return obstacle;
     }
 
     /// Like [#attach] for one link that has no qdisc yet, but reads nothing from the kernel.

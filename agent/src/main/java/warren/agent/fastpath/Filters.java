@@ -16,8 +16,8 @@ import warren.linux.tc.TrafficControl.Direction;
 
 /// The qdiscs and tc filters of all links at one moment, and changes to Warren's filters.
 public final class Filters {
-    /// The places of Warren's filters. They follow other programs' filters, which `tc` numbers
-    /// downwards from 49152.
+    /// The places of Warren's filters. They follow other programs' filters, because by default `tc`
+    /// gives a new filter the priority 49152, or puts it ahead of the existing ones.
     enum Slot {
         FAST_PATH(Direction.INGRESS, 65_000),
         FAIL_CLOSED_INGRESS(Direction.INGRESS, 65_001),

@@ -6,8 +6,8 @@ import warren.agent.firewall.NftScript.Hook;
 /// Gets packets past the tc filters of `fail_closed.c`, which stop all other packets on Warren's
 /// links. Overlay traffic therefore needs this table.
 final class FailClosedRules {
-    /// Bits of the packet mark, also in `common.h`. The filter needs all three, so that another
-    /// program's mark is not mistaken for them.
+    /// The first byte of a checked packet's mark, also in `common.h`. A single bit would often
+    /// occur in other programs' marks.
     static final int CHECKED = 0xa400_0000;
 
     private FailClosedRules() {}
@@ -24,7 +24,7 @@ final class FailClosedRules {
                 Hook.POSTROUTING,
                 """
                 oifname "lo" accept
-                oifname @wr_inside meta mark set meta mark | %#x accept
+                oifname @wr_inside meta mark set meta mark & 0xffffff | %#x accept
                 """
                         .formatted(CHECKED));
     }

@@ -67,6 +67,11 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
+    public boolean hasFlowtable() {
+        return table.hostHasFlowtable();
+    }
+
+    @Override
     public void open(List<String> rules) throws IOException {
         firewall.open(Stream.concat(rules.stream(), nodeRules.stream()).toList());
     }

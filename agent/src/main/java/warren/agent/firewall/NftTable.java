@@ -64,6 +64,8 @@ final class NftTable implements AutoCloseable {
     /// The filters for which the table was last loaded.
     private HostFilters host = HostFilters.BOTH;
 
+    private boolean hasFlowtable;
+
     /// The result of [#pollLegacyFilters], until the next load.
     private boolean missesLegacyFilters;
 
@@ -114,6 +116,7 @@ final class NftTable implements AutoCloseable {
                 wanted.access().targets().stream().map(AccessFilters.Target::link).toList();
         int before = nftables().generation(); // first, so that no new filter goes unnoticed
         host = HostFilters.find(nftables());
+        hasFlowtable = nftables().hasFlowtable();
         missesLegacyFilters = false;
         apply(wanted, wanted.text(missing, host, refused(links)), before);
         countingSince = generation;
@@ -178,6 +181,11 @@ final class NftTable implements AutoCloseable {
     boolean pollLegacyFilters() {
         missesLegacyFilters = !host.equals(HostFilters.BOTH) && HostFilters.hasLegacyTables();
         return missesLegacyFilters;
+    }
+
+    /// Whether the host had a flowtable when the table was last loaded.
+    boolean hostHasFlowtable() {
+        return hasFlowtable;
     }
 
     /// The generation of nftables at which the table was last loaded or verified.

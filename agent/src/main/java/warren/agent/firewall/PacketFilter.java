@@ -34,6 +34,10 @@ public interface PacketFilter extends AutoCloseable {
     /// Whether the last ruleset is loaded, and nothing in nftables has changed since.
     boolean isRulesetLoaded();
 
+    /// Whether the host had a flowtable at the last [#applyRuleset]. A flowtable forwards packets
+    /// past the ruleset.
+    boolean hasFlowtable();
+
     /// Makes the host's own filters accept forwarded overlay traffic.
     ///
     /// @param rules as `iptables -S` prints them

@@ -17,9 +17,8 @@ import warren.linux.route.RuleEntry.Selectors;
 import warren.net.IpPrefix;
 
 /// Warren's routing rules. They keep Warren's prefixes in the main table when a VPN has rules of
-/// its
-/// own. On a node whose links may lack the fail-closed filters, they also drop forwarded overlay
-/// packets that the nftables ruleset has not marked. See
+/// its own. On a node whose links may lack the fail-closed filters, they also drop forwarded
+/// overlay packets that the nftables ruleset has not marked. See
 /// `docs/adr/0041-traffic-needs-the-ruleset.md`.
 ///
 /// No fixed priority would do: wg-quick lets the kernel choose, which puts its rules just ahead of
@@ -128,10 +127,8 @@ public final class PolicyRules {
             }
         }
         all.add(ingress(prefix, prefix, priority));
-        // IPv4 has no rule for egress, because the uplink's reverse path filter would apply that
-        // rule
-        // to the replies. The reverse path filter of Warren's own links drops unmarked egress
-        // instead.
+        // IPv4 has no rule for egress, because the uplink's reverse path filter would apply
+        // that rule to the replies. The filter of Warren's own links drops unmarked egress.
         if (!prefix.address().isV4()) {
             IPV6_HALVES.forEach(outside -> all.add(egress(prefix, outside, priority)));
         }

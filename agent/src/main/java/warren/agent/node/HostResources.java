@@ -58,7 +58,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         host.tunnel().forDevices().remove();
         // A node that could not run has not detached its containers.
         deleteLinks(NodeNetwork::isContainerLink);
-        deleteLinks(link -> link.name().equals(NodeNetwork.FAIL_CLOSED_LINK));
+
         clearKernel();
     }
 
@@ -73,9 +73,11 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         }
     }
 
-    /// Removes the fast path, routes, VXLAN device and firewall rules, and restores the sysctls.
+    /// Removes the eBPF programs, routes, VXLAN device and firewall rules, and restores the
+    /// sysctls.
     void clearKernel() throws IOException {
         host.removeFastPath();
+        deleteLinks(link -> link.name().equals(NodeNetwork.FAIL_CLOSED_LINK));
         try (Kernel kernel = host.openKernel()) {
             Snapshot left = kernel.snapshot();
             List<Change> changes =

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.fastpath.FailClosedFilters;
 import warren.agent.fastpath.Filters;
+import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
@@ -35,18 +36,23 @@ final class FailClosedStep {
 
     private final Host host;
     private final Kernel kernel;
+    private final PacketFilter netfilter;
     private @Nullable FailClosedFilters filters;
 
-    /// Why a link may lack working filters; null if only the links of CNI containers may.
+    /// Why a link lacks working filters, apart from new CNI links; null if none does.
     private @Nullable String obstacle;
 
     /// Whether the ruleset sets the mark that the dropping rules need, as of the last [#readHost].
     private boolean marksForRouting;
 
+    /// Whether the egress filters pass all packets, because those of a flowtable have no mark.
+    private boolean egressOpen;
+
     /// When each CNI container that is still waiting was first seen, by link index.
     private Map<Integer, Long> waiting = Map.of();
 
-    FailClosedStep(Host host, Kernel kernel) {
+    FailClosedStep(Host host, Kernel kernel, PacketFilter netfilter) {
+        this.netfilter = netfilter;
         this.host = host;
         this.kernel = kernel;
     }
@@ -75,12 +81,15 @@ final class FailClosedStep {
     /// The rules stay while any CNI container runs, because otherwise each start of such a
     /// container would reload the ruleset twice.
     private boolean needsRules(NetworkMap map) {
-        return obstacle != null || map.local().containers().stream().anyMatch(Container::isCni);
+        return obstacle != null
+                || netfilter.hasFlowtable()
+                || map.local().containers().stream().anyMatch(Container::isCni);
     }
 
-    /// Whether only a full pass can add or remove the dropping rules and their mark.
+    /// Whether only a full pass can bring the filters, the dropping rules and their mark up to
+    /// date.
     boolean isOutdated(NetworkMap map) {
-        return needsRules(map) != marksForRouting;
+        return needsRules(map) != marksForRouting || egressOpen != netfilter.hasFlowtable();
     }
 
     /// Whether a container is waiting for [#CNI_DELAY_NANOS], whose end causes no kernel event.
@@ -96,13 +105,14 @@ final class FailClosedStep {
     /// Attaches the filters to all of Warren's links. Call it before new links come up, because a
     /// running link drops what it sends while the kernel adds a qdisc.
     void apply(NetworkMap map, Snapshot snapshot, Link tunnel) {
+        egressOpen = netfilter.hasFlowtable();
         if (filters == null) {
             return;
         }
         try {
+            filters.setEgressOpen(egressOpen);
             Filters present = filters.present();
-            boolean complete = filters.attach(present, links(map, snapshot, tunnel, present));
-            setObstacle(complete ? null : "another program has a tc filter on a link of Warren's");
+            setObstacle(filters.attach(present, links(map, snapshot, tunnel, present)));
         } catch (IOException e) {
             setObstacle(String.valueOf(e.getMessage()));
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -118,20 +120,24 @@ public final class KernelStep {
         boolean disturbed = !changes.isEmpty() && next.equals(desired);
         network = current;
         desired = next;
-        if (apply(changes, found) && disturbed) {
-            LOG.log(
-                    Level.INFO,
-                    "another program changed routes or links; repaired count={0} first={1}",
-                    changes.size(),
-                    changes.getFirst());
-        }
-        // After the links' settings, without which these rules would drop marked packets too.
+        // The routing rules need the links' settings, and must be in place before a new link is up.
+        Map<Boolean, List<Change>> isSetting =
+                changes.stream().collect(Collectors.partitioningBy(Change.Set.class::isInstance));
+        boolean complete = apply(requireNonNull(isSetting.get(true)), found);
         apply(
                 PolicyRules.changes(
                         NodeAddress.inside(map.cluster()),
                         failClosed.wantsRules(map),
                         kernel.rules()),
                 found);
+        complete &= apply(requireNonNull(isSetting.get(false)), found);
+        if (complete && disturbed) {
+            LOG.log(
+                    Level.INFO,
+                    "another program changed routes or links; repaired count={0} first={1}",
+                    changes.size(),
+                    changes.getFirst());
+        }
         return snapshot;
     }
 

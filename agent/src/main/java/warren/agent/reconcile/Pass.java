@@ -89,7 +89,7 @@ public final class Pass {
         this.vxlan = new VxlanStep(kernel, filter, map);
         this.peers = peers;
         this.gateway = gateway;
-        this.failClosed = new FailClosedStep(host, kernel);
+        this.failClosed = new FailClosedStep(host, kernel, filter);
         this.routes = new KernelStep(kernel, vxlan, failClosed);
         this.fastPath = fastPath;
     }

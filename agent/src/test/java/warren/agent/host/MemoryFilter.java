@@ -114,6 +114,11 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
+    public boolean hasFlowtable() {
+        return false;
+    }
+
+    @Override
     public boolean isRulesetLoaded() {
         return certain;
     }

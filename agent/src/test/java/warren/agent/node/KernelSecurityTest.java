@@ -10,9 +10,11 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.TrustRequest;
+import warren.lab.Await;
 import warren.lab.Capture;
 import warren.lab.Lan;
 import warren.lab.Machine;
@@ -107,6 +109,30 @@ class KernelSecurityTest {
                 () -> trafficIsReadableOnlyOnATrustedLan(path),
                 KernelSecurityTest::noOverlayAddressLeavesByAForeignRoute,
                 KernelSecurityTest::aFlushedRulesetOpensNothing);
+    }
+
+    /// Replies that the flowtable forwards skip the ruleset, so they lack its mark.
+    @Test
+    void aFlowtableStopsNoConnection() {
+        Machine host = b.machine();
+        host.sh(
+                """
+                nft 'table inet own {
+                    flowtable fast { hook ingress priority 0; devices = { eth0 }; };
+                    chain offload { type filter hook forward priority 0; ip protocol tcp flow add @fast; };
+                }'
+                """);
+        try {
+            Await.until(
+                    "the routing rules stand in", () -> host.sh("ip rule").contains("blackhole"));
+            outsider.start(outsider.file("/run/iperf3.log"), "iperf3", "--server", "--one-off");
+            Await.until("listening", () -> !outsider.sh("ss -Htln sport = 5201").isBlank());
+            b.inContainer(app.name, "timeout", "60", "iperf3", "-R", "-n", "1M", "-c", "10.9.0.9")
+                    .orFail();
+        } finally {
+            host.sh("nft delete table inet own");
+        }
+        Await.until("the routing rules are gone", () -> !host.sh("ip rule").contains("blackhole"));
     }
 
     private static void select(String fastPath, String path) {

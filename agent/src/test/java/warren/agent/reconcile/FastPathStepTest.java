@@ -134,6 +134,17 @@ class FastPathStepTest {
     }
 
     @Test
+    void theTunnelAndTheVxlanLinkFailClosed() throws IOException {
+        node = new WiredNode(FastPathMode.OFF, directory);
+        for (String link : List.of(WiredNode.TUNNEL, "wrvx")) {
+            for (String direction : List.of("ingress", "egress")) {
+                String filters = node.sh("tc filter show dev " + link + " " + direction);
+                assertTrue(filters.contains("wr_" + direction), link + ": " + filters);
+            }
+        }
+    }
+
+    @Test
     void ignoresChainsThatDoNot() throws IOException {
         node = new WiredNode(FastPathMode.AUTO, directory);
         node.sh(CHAIN.formatted("inet filter", "forward", ""));

@@ -333,7 +333,7 @@ final class WiredNode implements AutoCloseable {
                         () -> new NftRuleset.Ports(51820, 40000, 0),
                         new HostPorts(List.of(), List.of(), 51820, 51821),
                         0);
-        failClosed = new FailClosedStep(new LinuxHost(tunnel), kernel);
+        failClosed = new FailClosedStep(new LinuxHost(tunnel), kernel, filter);
         routes = new KernelStep(kernel, vxlan, failClosed);
     }
 

@@ -29,6 +29,7 @@ public final class Nftables implements AutoCloseable {
     private static final int NFT_MSG_GETGEN = 16;
     private static final int NFT_MSG_NEWOBJ = 18;
     private static final int NFT_MSG_GETOBJ = 19;
+    private static final int NFT_MSG_GETFLOWTABLE = 23;
     private static final int NFTA_GEN_ID = 1;
     private static final int NFTA_OBJ_TABLE = 1;
     private static final int NFTA_OBJ_NAME = 2;
@@ -107,6 +108,11 @@ public final class Nftables implements AutoCloseable {
             }
         }
         return keys;
+    }
+
+    /// Whether any table has a flowtable.
+    public boolean hasFlowtable() throws IOException {
+        return !dump(NFT_MSG_GETFLOWTABLE, PayloadWriter.netfilter(NFPROTO_UNSPEC)).isEmpty();
     }
 
     /// The chains of all tables that see IP packets.
