@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,7 +101,25 @@ final class FailClosedTest {
                                         + " via "
                                         + (it.contains(":") ? "fd09::2" : "10.9.0.2")));
         cluster.gateway.start(cluster.gateway.file("/run/knock.log"), UdpKnock.sender("lan", all));
+        knockAtDockersBridge();
         assertOnlyClientsGetThrough();
+    }
+
+    /// The targets also have addresses on `docker_gwbridge`, which change when they restart.
+    private static void knockAtDockersBridge() {
+        String network =
+                Manual.find(
+                                "inet (\\d+[.]\\d+[.]\\d+[.])",
+                                host.sh("ip address show docker_gwbridge"))
+                        .getFirst();
+        List<String> addresses = IntStream.rangeClosed(2, 4).mapToObj(it -> network + it).toList();
+        cluster.gateway.sh("ip route add " + network + "0/24 via 10.9.0.2");
+        cluster.gateway.start(
+                cluster.gateway.file("/run/knock.log"), UdpKnock.sender("lan", addresses));
+        docker.run(
+                "bridged",
+                List.of("--network=bridge", "--stop-signal=KILL"),
+                UdpKnock.sender("bridged", addresses));
     }
 
     private static List<String> addresses(Target target) {

@@ -66,6 +66,17 @@ public final class FailClosedFilters implements AutoCloseable {
         return obstacle;
     }
 
+    /// Attaches only the egress filter, to a link that belongs to another program.
+    public void attachEgress(Filters present, int link) throws IOException {
+        present.attach(link, Slot.FAIL_CLOSED_EGRESS, programs.object().program("wr_egress"));
+    }
+
+    /// Turns the filters off, and removes all of Warren's filters.
+    public static void remove() throws IOException {
+        MARKER.delete();
+        Filters.updateIfSupported(Filters::detachAll);
+    }
+
     /// Like [#attach] for one link that has no qdisc yet, but reads nothing from the kernel.
     public void attachToNew(int link) throws IOException {
         programs.tc().addClsact(link);

@@ -17,12 +17,9 @@ import warren.agent.kernel.NodeNetwork;
 import warren.linux.bpf.BpfMap;
 import warren.linux.bpf.BpfProgram;
 import warren.linux.bpf.LoadedObject;
-import warren.linux.errno.Errno;
-import warren.linux.netlink.NetlinkException;
 import warren.linux.route.Link;
 import warren.linux.route.MacAddress;
 import warren.linux.route.Rtnetlink;
-import warren.linux.tc.TrafficControl;
 import warren.net.IpPrefix;
 
 /// The fast path's programs and maps in the kernel. Each agent loads its own, and replaces those of
@@ -138,10 +135,7 @@ public final class FastPath implements AutoCloseable {
     /// @return whether they were on
     @CanIgnoreReturnValue
     public static boolean turnOffAll() throws IOException {
-        try (Rtnetlink links = Rtnetlink.open()) {
-            Link marker = MARKER.find(links);
-            return marker != null && links.linkDelete(marker.index());
-        }
+        return MARKER.delete();
     }
 
     /// Like [#turnOffAll], but then detaches the programs and deletes the qdiscs that only they
@@ -149,13 +143,7 @@ public final class FastPath implements AutoCloseable {
     @CanIgnoreReturnValue
     public static boolean remove() throws IOException {
         boolean wasOn = turnOffAll();
-        try (TrafficControl tc = TrafficControl.open()) {
-            new Filters(tc).setFastPath(Map.of());
-        } catch (NetlinkException e) {
-            if (e.errno() != Errno.EOPNOTSUPP) { // a kernel without traffic control
-                throw e;
-            }
-        }
+        Filters.updateIfSupported(it -> it.setFastPath(Map.of()));
         return wasOn;
     }
 

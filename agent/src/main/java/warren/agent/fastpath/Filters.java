@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.linux.bpf.BpfProgram;
 import warren.linux.errno.Errno;
@@ -48,6 +49,11 @@ public final class Filters {
         }
     }
 
+    /// A change of filters.
+    interface Update {
+        void apply(Filters present) throws IOException;
+    }
+
     private record Place(int link, Slot slot) {}
 
     private final TrafficControl tc;
@@ -82,6 +88,17 @@ public final class Filters {
                     ingressOnly.add(link);
                 }
                 default -> foreignRoot.add(link);
+            }
+        }
+    }
+
+    /// Does nothing if the kernel has no traffic control.
+    static void updateIfSupported(Update update) throws IOException {
+        try (TrafficControl tc = TrafficControl.open()) {
+            update.apply(new Filters(tc));
+        } catch (NetlinkException e) {
+            if (e.errno() != Errno.EOPNOTSUPP) {
+                throw e;
             }
         }
     }
@@ -139,8 +156,15 @@ public final class Filters {
         }
         for (int link : withFastPath()) {
             if (!wanted.containsKey(link)) {
-                detachFastPath(link);
+                detach(new Place(link, Slot.FAST_PATH));
             }
+        }
+    }
+
+    /// Removes all of Warren's filters.
+    void detachAll() throws IOException {
+        for (Place place : List.copyOf(programs.keySet())) {
+            detach(place);
         }
     }
 
@@ -161,12 +185,17 @@ public final class Filters {
         }
     }
 
-    private void detachFastPath(int link) throws IOException {
+    /// Deletes the qdisc with its last filter.
+    private void detach(Place place) throws IOException {
+        programs.remove(place);
+        boolean hasOthers =
+                Stream.of(Slot.values())
+                        .anyMatch(it -> programs.containsKey(new Place(place.link, it)));
         try {
-            if (isShared(link) || programs.containsKey(new Place(link, Slot.FAIL_CLOSED_INGRESS))) {
-                tc.deleteFilter(link, Slot.FAST_PATH.direction, Slot.FAST_PATH.priority);
+            if (hasOthers || isShared(place.link)) {
+                tc.deleteFilter(place.link, place.slot.direction, place.slot.priority);
             } else {
-                tc.deleteClsact(link);
+                tc.deleteClsact(place.link);
             }
         } catch (NetlinkException e) {
             throwUnlessGone(e);

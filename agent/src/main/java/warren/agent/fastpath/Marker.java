@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.fastpath;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
@@ -20,6 +21,15 @@ record Marker(String name, String peer) {
 
     @Nullable Link find(Rtnetlink links) throws IOException {
         return links.link(name);
+    }
+
+    /// Turns off the programs of any agent, and returns whether they were on.
+    @CanIgnoreReturnValue
+    boolean delete() throws IOException {
+        try (Rtnetlink links = Rtnetlink.open()) {
+            Link link = find(links);
+            return link != null && links.linkDelete(link.index());
+        }
     }
 
     /// Creates the link unless it exists, and puts it into the programs' map.

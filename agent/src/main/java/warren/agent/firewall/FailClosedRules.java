@@ -10,6 +10,9 @@ final class FailClosedRules {
     /// occur in other programs' marks.
     static final int CHECKED = 0xa400_0000;
 
+    private static final String SET_MARK =
+            "meta mark set meta mark & 0xffffff | %#x".formatted(CHECKED);
+
     private FailClosedRules() {}
 
     /// Add this rule before any rule that accepts a packet from Warren's links.
@@ -18,14 +21,14 @@ final class FailClosedRules {
                 Hook.PREROUTING, "meta pkttype broadcast iifname @wr_inside meta pkttype set host");
     }
 
+    /// Add this rule before the shortcut for packets without overlay addresses.
+    static void addDockerBridge(NftScript script) {
+        script.add(Hook.POSTROUTING, "oifname $gwbridge " + SET_MARK);
+    }
+
     /// Accepts the packets for Warren's links, so add these rules after any that drop such packets.
     static void addEgress(NftScript script) {
-        script.add(
-                Hook.POSTROUTING,
-                """
-                oifname "lo" accept
-                oifname @wr_inside meta mark set meta mark & 0xffffff | %#x accept
-                """
-                        .formatted(CHECKED));
+        script.add(Hook.POSTROUTING, "oifname \"lo\" accept");
+        script.add(Hook.POSTROUTING, "oifname @wr_inside " + SET_MARK + " accept");
     }
 }

@@ -11,8 +11,9 @@ final class IsolationRules {
     private IsolationRules() {}
 
     /// Docker gives each container a second interface on its gateway bridge, which must not become
-    /// a way around isolation or access rules. Only connections to published ports cross between
-    /// the bridge and the overlay.
+    /// a way around isolation or access rules. Only connections to published ports enter that
+    /// bridge, or cross from there to the overlay. Docker's own rules would not do, because Docker
+    /// does not restore them after a flush.
     static void addForwarding(
             NftScript script, NftRuleset.Isolation isolation, boolean containers) {
 
@@ -30,7 +31,7 @@ final class IsolationRules {
         if (containers) {
             script.add(
                     Hook.EARLY_FORWARD,
-                    "oifname $gwbridge iifname @wr_inside ct direction original ct status & dnat != dnat $refuse");
+                    "oifname $gwbridge ct direction original ct status & dnat != dnat $refuse");
         }
         if (!isolation.all().isEmpty()) {
             addNetworks(script, isolation);

@@ -25,8 +25,9 @@ import warren.net.IpPrefix;
 final class NftScript {
     /// The base chains. `EARLY` and `LATE` ones run before and after the host's own filters.
     enum Hook {
-        /// Before conntrack and DNAT: a packet for a published port is still addressed to the host.
-        PREROUTING("filter hook prerouting priority -300"),
+        /// After defragmentation, but before conntrack and DNAT: a packet for a published port is
+        /// still addressed to the host. Also before the host's `raw` chains: see [FailClosedRules].
+        PREROUTING("filter hook prerouting priority -390"),
         /// Before Docker's.
         DESTINATION_NAT("nat hook prerouting priority -110"),
         /// After destination NAT and after the chains in which other programs set marks, but before
@@ -49,8 +50,9 @@ final class NftScript {
         LATE_OUTPUT("filter hook output priority 1000"),
         SOURCE_NAT("nat hook postrouting priority 100"),
         /// After source NAT: masqueraded packets and replies from published ports no longer carry
-        /// overlay addresses.
-        POSTROUTING("filter hook postrouting priority 300");
+        /// overlay addresses. Also after any chain that may overwrite the mark of
+        /// [FailClosedRules].
+        POSTROUTING("filter hook postrouting priority 2000000000");
 
         private final String type;
 

@@ -111,6 +111,7 @@ final class SpoofingRules {
         ShortcutRules.addPrerouting(script);
         script.add(Hook.PREROUTING, FROM_OTHERS);
 
+        FailClosedRules.addDockerBridge(script);
         ShortcutRules.addPostrouting(script);
         FailClosedRules.addEgress(script);
         script.add(Hook.POSTROUTING, "ip saddr $overlay4 $drop\ngoto wr_underlay");

@@ -103,6 +103,9 @@ public interface Host extends InstantSource {
     /// See [FailClosedFilters#load].
     FailClosedFilters loadFailClosedFilters() throws IOException;
 
+    /// See [FailClosedFilters#remove].
+    void removeFailClosedFilters() throws IOException;
+
     /// See [FastPath#load].
     FastPath loadFastPath(int vni, IpPrefix ipv6) throws IOException;
 

@@ -134,6 +134,11 @@ public final class LinuxHost implements Host {
     }
 
     @Override
+    public void removeFailClosedFilters() throws IOException {
+        FailClosedFilters.remove();
+    }
+
+    @Override
     public FastPath loadFastPath(int vni, IpPrefix ipv6) throws IOException {
         return FastPath.load(vni, ipv6);
     }

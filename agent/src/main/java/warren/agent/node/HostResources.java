@@ -77,7 +77,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
     /// sysctls.
     void clearKernel() throws IOException {
         host.removeFastPath();
-        deleteLinks(link -> link.name().equals(NodeNetwork.FAIL_CLOSED_LINK));
+        host.removeFailClosedFilters();
         try (Kernel kernel = host.openKernel()) {
             Snapshot left = kernel.snapshot();
             List<Change> changes =

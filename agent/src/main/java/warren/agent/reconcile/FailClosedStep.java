@@ -113,6 +113,11 @@ final class FailClosedStep {
             filters.setEgressOpen(egressOpen);
             Filters present = filters.present();
             setObstacle(filters.attach(present, links(map, snapshot, tunnel, present)));
+            // Docker containers have a second interface on this bridge.
+            Link bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
+            if (bridge != null && !map.local().containers().isEmpty()) {
+                filters.attachEgress(present, bridge.index());
+            }
         } catch (IOException e) {
             setObstacle(String.valueOf(e.getMessage()));
         }

@@ -247,6 +247,9 @@ public final class MemoryHost implements Host {
     }
 
     @Override
+    public void removeFailClosedFilters() {}
+
+    @Override
     public FastPath loadFastPath(int vni, IpPrefix ipv6) throws IOException {
         throw new IOException("this kernel has no eBPF");
     }

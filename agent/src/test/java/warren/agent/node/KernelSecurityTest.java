@@ -119,7 +119,7 @@ class KernelSecurityTest {
                 """
                 nft 'table inet own {
                     flowtable fast { hook ingress priority 0; devices = { eth0 }; };
-                    chain offload { type filter hook forward priority 0; ip protocol tcp flow add @fast; };
+                    chain flows { type filter hook forward priority 0; ip protocol tcp flow add @fast; };
                 }'
                 """);
         try {
