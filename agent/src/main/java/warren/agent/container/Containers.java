@@ -200,7 +200,6 @@ public final class Containers {
     /// @return the containers that lost an address conflict with another node
     public List<AddressPlan.Conflict> settle(Collection<Member> others, long nowNanos)
             throws IOException {
-
         byte[] before = plan.toBytes();
         releaseExpired(nowNanos);
         List<AddressPlan.Conflict> conflicts = new ArrayList<>(plan.resolve(others, nowNanos));
@@ -352,7 +351,6 @@ public final class Containers {
     /// Makes the allocations of one kind match the addresses that their owner has saved. An address
     /// that something else has taken meanwhile stays with that.
     public void matchHeld(Predicate<String> kind, Map<String, IpAddress> saved) throws IOException {
-
         byte[] before = plan.toBytes();
         plan.allocations().keySet().stream()
                 .filter(key -> kind.test(key) && !saved.containsKey(key))

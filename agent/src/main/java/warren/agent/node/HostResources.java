@@ -58,7 +58,6 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         host.tunnel().forDevices().remove();
         // A node that could not run has not detached its containers.
         deleteLinks(NodeNetwork::isContainerLink);
-
         clearKernel();
     }
 

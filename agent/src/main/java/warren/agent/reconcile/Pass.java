@@ -160,7 +160,6 @@ public final class Pass {
             fastPath.apply(applied, links, tunnel.index);
             peers.routed(applied);
         } else if (attached != null) {
-
             routes.add(planned, attached);
         }
         return true;

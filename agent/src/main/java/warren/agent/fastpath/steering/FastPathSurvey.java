@@ -100,7 +100,6 @@ final class FastPathSurvey {
             throws IOException {
         Set<IpAddress> held = translated(map);
         Map<String, Link> links = snapshot.linksByName();
-
         Map<String, FastPathPlan.Port> ports = new HashMap<>();
         for (Container container : map.local().containers()) {
             Link link = links.get(container.hostInterface());
@@ -109,7 +108,6 @@ final class FastPathSurvey {
                 exclude(container.title(), "the link is down");
                 continue;
             }
-
             String limit = limits.apply(container);
             if (map.local().isDisconnected(container)) {
                 exclude(container.title(), "address or subnet conflict");
@@ -120,14 +118,12 @@ final class FastPathSurvey {
             } else if (held.contains(container.address())) {
                 exclude(container.title(), "a connection to a published port predates the upgrade");
             } else if (container.isCni() && !filters.hasQdisc(link.index())) { // see FailClosedStep
-
                 exclude(container.title(), "waiting for other CNI plugins");
             } else {
                 ports.put(
                         container.name(), new FastPathPlan.Port(link.index(), link.address(), mac));
             }
         }
-
         return ports;
     }
 
