@@ -286,4 +286,25 @@ final class FailClosedTest {
         docker.start();
         startTargets();
     }
+
+    /// Docker names the link `br-ID` if the user creates the network without naming the link.
+    @Test
+    @Order(8)
+    void theUserReplacesDockersBridge() {
+        String subnet =
+                docker.docker(
+                                "network",
+                                "inspect",
+                                "--format={{(index .IPAM.Config 0).Subnet}}",
+                                "docker_gwbridge")
+                        .orFail()
+                        .out()
+                        .strip();
+        TARGETS.forEach(it -> docker.docker("stop", it.name).orFail());
+        docker.docker("network", "rm", "docker_gwbridge").orFail();
+        docker.docker("network", "create", "--subnet", subnet, "docker_gwbridge").orFail();
+        docker.docker("start", "bridged").orFail();
+        startTargets();
+        firewallReloads();
+    }
 }

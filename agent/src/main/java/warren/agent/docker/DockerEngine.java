@@ -30,6 +30,8 @@ import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
+import warren.agent.kernel.DockerBridge;
+import warren.agent.kernel.Kernel;
 import warren.agent.member.GossipLoop;
 import warren.agent.problem.CheckResult;
 import warren.agent.setting.Settings;
@@ -252,6 +254,15 @@ public final class DockerEngine implements AutoCloseable, Feature {
         }
     }
 
+    private void identifyGatewayBridge() throws IOException {
+        String link = networks.gatewayLink();
+        if (link != null && !link.equals(DockerBridge.NAME)) {
+            try (Kernel kernel = host.openKernel()) {
+                DockerBridge.identify(kernel, link);
+            }
+        }
+    }
+
     /// Does not wait for the lock, whose holder may be waiting for the loop to stop.
     private boolean reconcileNetworks() throws IOException {
         if (!lock.tryLock()) {
@@ -259,6 +270,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
         }
         try {
             if (driver != null && files.isDockerEnabled()) {
+                identifyGatewayBridge();
                 networks.reconcileOrFail();
             }
             return true;

@@ -78,12 +78,12 @@ final class DockerFields extends TokenFilter {
                 }
             };
 
-    /// All of a network's labels are read, because they do not come from an image.
+    /// All of a network's labels and options are read, because they do not come from an image.
     private static final TokenFilter NETWORK =
             new TokenFilter() {
                 @Override
                 public @Nullable TokenFilter includeProperty(String name) {
-                    return name.equals("Labels")
+                    return name.equals("Labels") || name.equals("Options")
                             ? TokenFilter.INCLUDE_ALL
                             : FILTER.includeProperty(name);
                 }

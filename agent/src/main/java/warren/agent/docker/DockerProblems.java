@@ -70,7 +70,7 @@ final class DockerProblems {
                         "its network "
                                 + network
                                 + " has the label warren.allow or a similar one, but Warren reads rules only from containers")
-                .fix("move the label to " + container + ", and recreate the container")
+                .fix("recreate " + container + " with the rule in its own label warren.allow")
                 .fix("if no rule was meant, create " + network + " again without the label");
     }
 

@@ -30,6 +30,7 @@ import warren.net.port.FixedPorts;
 /// @param isolation the isolated networks
 /// @param devices the devices whose gateway is this node
 /// @param marksForRouting whether the node has the dropping [PolicyRules]
+/// @param dockerBridge the name of the link of Docker's gateway bridge
 public record NftRuleset(
         String tunnel,
         List<IpPrefix> overlay,
@@ -43,7 +44,8 @@ public record NftRuleset(
         Devices devices,
         AccessFilters access,
         UnusedAddresses unused,
-        boolean marksForRouting) {
+        boolean marksForRouting,
+        String dockerBridge) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = FixedPorts.INSIDE_TUNNEL;
 
@@ -239,7 +241,8 @@ public record NftRuleset(
                         devices,
                         access.withPendingOf(loaded.access),
                         unused,
-                        marksForRouting);
+                        marksForRouting,
+                        dockerBridge);
         boolean allKept = containers.size() == loaded.containers.size() + added.size();
         if (!before.equals(loaded) || !allKept || loaded.containers.isEmpty()) {
             return null;
@@ -263,7 +266,7 @@ public record NftRuleset(
                 "tunnel", NftScript.quote(tunnel),
                 "port", String.valueOf(ports.tunnel),
                 "containers", '"' + NodeNetwork.CONTAINER_LINKS + "*\"",
-                "gwbridge", NftScript.quote(NodeNetwork.DOCKER_BRIDGE),
+                "gwbridge", NftScript.quote(dockerBridge),
                 "gateway", NodeNetwork.GATEWAY_IPV4.toString(),
                 "overlay4", overlay.getFirst().toString(),
                 "overlay6", overlay.getLast().toString(),
@@ -278,7 +281,7 @@ public record NftRuleset(
     Set<String> guarantees() {
         Set<String> all = new TreeSet<>();
         all.add("network " + List.of(tunnel, ports.tunnel, overlay, nodes));
-        all.add("checked " + FailClosedRules.CHECKED);
+        all.add("checked " + FailClosedRules.CHECKED + " " + dockerBridge);
         if (marksForRouting) {
             all.add("mark " + PolicyRules.MARK);
         }

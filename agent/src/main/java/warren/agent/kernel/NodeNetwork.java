@@ -87,9 +87,6 @@ public record NodeNetwork(
     /// Fits a relayed path, and the mobile networks that devices use.
     public static final int DEVICE_MTU = 1280;
 
-    /// Docker's bridge for the default route of containers whose networks provide none.
-    public static final String DOCKER_BRIDGE = "docker_gwbridge";
-
     /// The gateways of every container: link-local, so that they take no address of the overlay
     /// network, and the same everywhere.
     public static final IpAddress GATEWAY_IPV4 = IpAddress.parse("169.254.1.1");

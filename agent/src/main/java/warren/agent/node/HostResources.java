@@ -13,6 +13,7 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.DesiredState;
+import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
@@ -83,6 +84,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
                     new ArrayList<>(KernelPlan.changes(DesiredState.nothing(), left, kernel));
             changes.addAll(PolicyRules.changes(List.of(), false, kernel.rules()));
             changes.addAll(Forwarding.off(left, kernel));
+            changes.addAll(DockerBridge.restore(left));
             for (Change change : changes) {
                 kernel.apply(change);
             }

@@ -15,6 +15,7 @@ import warren.agent.fastpath.FailClosedFilters;
 import warren.agent.fastpath.Filters;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
+import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
@@ -114,7 +115,7 @@ final class FailClosedStep {
             Filters present = filters.present();
             setObstacle(filters.attach(present, links(map, snapshot, tunnel, present)));
             // Docker containers have a second interface on this bridge.
-            Link bridge = snapshot.link(NodeNetwork.DOCKER_BRIDGE);
+            Link bridge = DockerBridge.find(snapshot);
             if (bridge != null && !map.local().containers().isEmpty()) {
                 filters.attachEgress(present, bridge.index());
             }

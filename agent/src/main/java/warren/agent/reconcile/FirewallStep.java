@@ -18,6 +18,7 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.firewall.RulesetProblems;
 import warren.agent.firewall.UnusedAddresses;
 import warren.agent.kernel.Change;
+import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
@@ -34,6 +35,7 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.api.Diagnosis;
+import warren.linux.route.Link;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -53,6 +55,7 @@ public final class FirewallStep {
     // As of the last [#readHost].
     private Forwarding.Borrowed forwarding = Forwarding.Borrowed.NONE;
     private boolean marksForRouting;
+    private String dockerBridge = DockerBridge.NAME;
     private List<AddressPlan.Conflict> conflicts = List.of();
     private List<LocalNetworks.Displaced> displaced = List.of();
 
@@ -74,6 +77,8 @@ public final class FirewallStep {
     /// Reads the inputs of the ruleset that only a full pass updates.
     void readHost(NetworkMap map, Snapshot snapshot, boolean marksForRouting) throws IOException {
         this.marksForRouting = marksForRouting;
+        Link bridge = DockerBridge.find(snapshot);
+        dockerBridge = bridge == null ? DockerBridge.NAME : bridge.name();
         forwarding = Forwarding.borrowed(snapshot, kernel, !map.local().containers().isEmpty());
         conflicts = map.local().addresses().conflicts();
         displaced = map.local().networks().displaced();
@@ -132,7 +137,8 @@ public final class FirewallStep {
                         devices(map),
                         admissions.filters(),
                         unusedAddresses(map),
-                        marksForRouting));
+                        marksForRouting,
+                        dockerBridge));
     }
 
     private static UnusedAddresses unusedAddresses(NetworkMap map) {

@@ -18,6 +18,7 @@ import warren.agent.container.Container;
 import warren.agent.device.Device;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.DesiredState;
+import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.KernelPlan;
@@ -102,10 +103,7 @@ public final class KernelStep {
             kernel.removeObsoleteRules(); // once, after nftables has taken over from them
         }
 
-        bridge =
-                map.local().containers().isEmpty()
-                        ? null
-                        : snapshot.link(NodeNetwork.DOCKER_BRIDGE);
+        bridge = map.local().containers().isEmpty() ? null : DockerBridge.find(snapshot);
         isolatedPorts.retainAll(
                 snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
         containerEvents.reset(snapshot);

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -81,7 +82,8 @@ final class Rulesets {
                                 block("fd22::a64:400/122", "fd22::/48"),
                                 block("10.100.200.0/29", "10.100.200.0/24")),
                         isolation.all()),
-                true);
+                true,
+                DockerBridge.NAME);
     }
 
     private static UnusedAddresses.Block block(String prefix, String network) {
@@ -192,7 +194,8 @@ final class Rulesets {
                 FULL.devices(),
                 access,
                 FULL.unused(),
-                FULL.marksForRouting());
+                FULL.marksForRouting(),
+                FULL.dockerBridge());
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
@@ -209,7 +212,8 @@ final class Rulesets {
                 NftRuleset.Devices.NONE,
                 AccessFilters.NONE,
                 UnusedAddresses.NONE,
-                false);
+                false,
+                DockerBridge.NAME);
     }
 
     static <T> List<Set<T>> subsets(T[] all) {

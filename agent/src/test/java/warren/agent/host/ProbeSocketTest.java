@@ -26,6 +26,7 @@ import warren.agent.firewall.AccessFilters;
 import warren.agent.firewall.HostPorts;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.UnusedAddresses;
+import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.cluster.probe.Probe;
 import warren.lab.Lan;
@@ -86,7 +87,8 @@ class ProbeSocketTest {
                         NftRuleset.Devices.NONE,
                         AccessFilters.NONE,
                         UnusedAddresses.NONE,
-                        false);
+                        false,
+                        DockerBridge.NAME);
         machine.runWithInput(rules.text(Set.of()), "nft", "-f", "-").orFail();
         return socket;
     }

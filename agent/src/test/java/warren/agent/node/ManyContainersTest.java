@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.container.FakeAttacher;
+import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.FakeKernel;
-import warren.agent.kernel.NodeNetwork;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
@@ -129,7 +129,7 @@ class ManyContainersTest {
     @Test
     void aNewPortOfDockersBridgeIsIsolatedAtOnce() {
         FakeKernel kernel = node.host().kernel();
-        Link bridge = kernel.addLink(NodeNetwork.DOCKER_BRIDGE, "bridge", 1500, null);
+        Link bridge = kernel.addLink(DockerBridge.NAME, "bridge", 1500, null);
         Link first = kernel.addPort("veth1", bridge);
         agents.pass(Duration.ofSeconds(5));
         assertTrue(kernel.isIsolated(first));
