@@ -89,7 +89,7 @@ final class ArchitectureTest {
             agent.access may use problem store metrics firewall container host map feature names
             agent.device.gateway may use api problem kernel store config metrics firewall container tunnel device host member join port map feature peer names
             agent.diagnostics.status may use problem kernel firewall container tunnel host member join map feature peer diagnostics.remote websocket
-            agent.reconcile may use problem setting kernel store config firewall container tunnel device host member map feature peer fastpath.steering names key access device.gateway
+            agent.reconcile may use problem setting kernel store config firewall container tunnel device host member map feature peer fastpath fastpath.steering names key access device.gateway
             agent.diagnostics.metrics may use kernel metrics firewall container tunnel device host member map feature peer names diagnostics.status
             agent.diagnostics.why may use firewall problem config dns kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
             agent.attach may use api problem kernel container host member map feature access reconcile
