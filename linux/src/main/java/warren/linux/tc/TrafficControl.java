@@ -41,6 +41,8 @@ public final class TrafficControl implements AutoCloseable {
     private static final int TC_H_CLSACT = 0xffff_fff1;
     private static final int TC_H_MAJ_MASK = 0xffff_0000;
 
+    private static final int TC_H_MIN_INGRESS = 0xfff2;
+    private static final int TC_H_MIN_EGRESS = 0xfff3;
     private static final short ETH_P_ALL = 3;
 
     /// @param kind such as `noqueue`, `tbf`, `clsact` or `ingress`
@@ -52,8 +54,8 @@ public final class TrafficControl implements AutoCloseable {
 
     /// An `ingress` qdisc has only [#INGRESS] filters, and a `clsact` qdisc has both kinds.
     public enum Direction {
-        INGRESS(0xfff2), // TC_H_MIN_INGRESS
-        EGRESS(0xfff3); // TC_H_MIN_EGRESS
+        INGRESS(TC_H_MIN_INGRESS),
+        EGRESS(TC_H_MIN_EGRESS);
 
         private final int parent;
 
