@@ -137,9 +137,9 @@ public record AccessRule(List<Entry> entries) {
                 "unknown option \"" + key + "\"; Warren's only option is " + OPTION);
     }
 
-    /// Whether the rule is `*`, which admits as much as no rule.
-    public boolean isOpen() {
-        return toString().equals(ANYONE);
+    /// Whether there is no rule, or the rule is `*`.
+    public static boolean admitsAll(@Nullable AccessRule rule) {
+        return rule == null || rule.toString().equals(ANYONE);
     }
 
     /// The normal form, which [#parse] reads.

@@ -139,7 +139,7 @@ public record Container(
         if (next == null) {
             return this;
         }
-        boolean isOpen = rule == null || rule.isOpen();
+        boolean isOpen = AccessRule.admitsAll(rule);
         return rulePending || (isOpen && next.isPresent() && !next.get().equals(rule))
                 ? withRule(next.orElse(null))
                 : this;

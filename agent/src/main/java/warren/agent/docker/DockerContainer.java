@@ -17,7 +17,6 @@ import warren.agent.dns.ResolverFiles;
 /// @param networkMode `container:ID` for a sidecar, which uses that container's network namespace
 /// @param networks the names of its networks. Unlike the endpoints, they remain while it is stopped
 /// @param options by network name, for each connection with an option that is not Docker's own
-/// @param labelledNetworks see [NetworkLabels#restricting]
 record DockerContainer(
         String name,
         DockerState state,
@@ -29,8 +28,7 @@ record DockerContainer(
         ResolverFiles resolverFiles,
         List<Endpoint> endpoints,
         Set<String> networks,
-        Map<String, RuleSetting> options,
-        Set<String> labelledNetworks) {
+        Map<String, RuleSetting> options) {
     /// Docker registers no names on these networks.
     private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
 
@@ -41,12 +39,18 @@ record DockerContainer(
     /// @param key see [DockerPlugin#key]
     /// @param names all DNS names, starting with the container's name
     /// @param links link targets by alias
+    /// @param networkHasRule see [NetworkLabels]
     record Endpoint(
             String key,
             String networkId,
             String network,
             List<String> names,
-            Map<String, String> links) {}
+            Map<String, String> links,
+            boolean networkHasRule) {
+        Endpoint onNetworkWithRule() {
+            return new Endpoint(key, networkId, network, names, links, true);
+        }
+    }
 
     static DockerContainer parse(JsonNode inspect) {
         String name = baseName(inspect.path("Name").stringValue(""));
@@ -67,7 +71,8 @@ record DockerContainer(
                                 endpoint.path("NetworkID").stringValue(""),
                                 network.getKey(),
                                 names(name, endpoint),
-                                links(endpoint)));
+                                links(endpoint),
+                                false));
             }
         }
         return new DockerContainer(
@@ -84,8 +89,7 @@ record DockerContainer(
                         inspect.path("ResolvConfPath").stringValue("")),
                 endpoints,
                 Set.copyOf(inspect.at("/NetworkSettings/Networks").propertyNames()),
-                Map.copyOf(options),
-                Set.of());
+                Map.copyOf(options));
     }
 
     /// The short ID and host name are in `Aliases` before Docker 25, and in `DNSNames` since.
@@ -138,8 +142,7 @@ record DockerContainer(
                 resolverFiles,
                 endpoints,
                 networks,
-                options,
-                labelledNetworks);
+                options);
     }
 
     /// The ID of the container whose network namespace this sidecar has joined; otherwise empty.
@@ -173,27 +176,14 @@ record DockerContainer(
                 resolverFiles,
                 endpoints,
                 networks,
-                options,
-                labelledNetworks);
-    }
-
-    DockerContainer withLabelledNetworks(Set<String> next) {
-        return new DockerContainer(
-                name,
-                state,
-                stop,
-                labels,
-                description,
-                mount,
-                networkMode,
-                resolverFiles,
-                endpoints,
-                networks,
-                options,
-                Set.copyOf(next));
+                options);
     }
 
     DockerContainer without(String networkId) {
+        return with(endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList());
+    }
+
+    DockerContainer with(List<Endpoint> next) {
         return new DockerContainer(
                 name,
                 state,
@@ -203,9 +193,8 @@ record DockerContainer(
                 mount,
                 networkMode,
                 resolverFiles,
-                endpoints.stream().filter(it -> !it.networkId().equals(networkId)).toList(),
+                List.copyOf(next),
                 networks,
-                options,
-                labelledNetworks);
+                options);
     }
 }

@@ -255,10 +255,12 @@ public final class DockerEngine implements AutoCloseable, Feature {
     }
 
     private void identifyGatewayBridge() throws IOException {
-        String link = networks.gatewayLink();
-        if (link != null && !link.equals(DockerBridge.NAME)) {
-            try (Kernel kernel = host.openKernel()) {
-                DockerBridge.identify(kernel, link);
+        for (LocalNetwork network : networks.lastSeen()) {
+            if (network.name().equals(DockerBridge.NAME)
+                    && !network.bridge().equals(DockerBridge.NAME)) {
+                try (Kernel kernel = host.openKernel()) {
+                    DockerBridge.identify(kernel, network.bridge());
+                }
             }
         }
     }
@@ -270,8 +272,11 @@ public final class DockerEngine implements AutoCloseable, Feature {
         }
         try {
             if (driver != null && files.isDockerEnabled()) {
-                identifyGatewayBridge();
-                networks.reconcileOrFail();
+                try {
+                    networks.reconcileOrFail();
+                } finally {
+                    identifyGatewayBridge(); // also if Docker has refused one network
+                }
             }
             return true;
         } finally {

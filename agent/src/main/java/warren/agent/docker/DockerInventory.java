@@ -268,8 +268,7 @@ final class DockerInventory {
         if (!response.isSuccess()) {
             throw new IOException(response.message());
         }
-        DockerContainer container = DockerContainer.parse(response.body());
-        container = container.withLabelledNetworks(networkLabels.restricting(container));
+        DockerContainer container = networkLabels.mark(DockerContainer.parse(response.body()));
         return container.needsDescription() ? describe(id, container) : container;
     }
 

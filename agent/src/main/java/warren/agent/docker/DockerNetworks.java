@@ -9,9 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import warren.agent.kernel.DockerBridge;
 import warren.agent.member.NetworkReplica;
 import warren.agent.problem.Refusal;
 import warren.cluster.node.ClusterDescriptor;
@@ -23,9 +21,6 @@ import warren.control.api.Diagnosis;
 final class DockerNetworks {
     private static final String NAME = DockerEngine.NAME;
     private static final String NETWORK = "/networks/" + NAME;
-
-    /// How much of a network's ID the default name of its bridge contains.
-    private static final int LINK_ID_LENGTH = 12;
 
     private final DockerApi docker;
     private final ClusterDescriptor cluster;
@@ -72,17 +67,6 @@ final class DockerNetworks {
         } finally {
             problems = Collections.unmodifiableMap(found);
         }
-    }
-
-    /// The name of the link of Docker's gateway bridge; null if Docker has no such network.
-    @Nullable String gatewayLink() throws IOException {
-        JsonNode network = docker.get("/networks/" + DockerBridge.NAME).body();
-        String id = network.path("Id").stringValue("");
-        if (id.length() < LINK_ID_LENGTH) {
-            return null;
-        }
-        String name = network.at("/Options/com.docker.network.bridge.name").stringValue("");
-        return name.isEmpty() ? "br-" + id.substring(0, LINK_ID_LENGTH) : name;
     }
 
     /// Like [#reconcile], but throws on any problem, so that the Docker loop tries again.
@@ -148,7 +132,6 @@ final class DockerNetworks {
                         .formatted(NAME, cluster.network());
         DockerApi.Response created = docker.request("POST", "/networks/create", request);
         if (!created.isSuccess()) {
-
             throw new IOException("cannot create the Docker network: " + created.message());
         }
     }

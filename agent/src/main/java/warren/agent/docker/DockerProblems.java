@@ -54,8 +54,7 @@ final class DockerProblems {
     }
 
     static Diagnosis ruleOnSidecar(String sidecar, String owner) {
-        return ProblemCode.RULE_IGNORED
-                .of("container " + owner + " accepts no connections")
+        return ruleIgnored(owner)
                 .because(
                         "its sidecar "
                                 + sidecar
@@ -64,8 +63,7 @@ final class DockerProblems {
     }
 
     static Diagnosis ruleOnNetwork(String container, String network) {
-        return ProblemCode.RULE_IGNORED
-                .of("container " + container + " accepts no connections")
+        return ruleIgnored(container)
                 .because(
                         "its network "
                                 + network
@@ -75,11 +73,14 @@ final class DockerProblems {
     }
 
     static Diagnosis closedEarlier(String container) {
-        return ProblemCode.RULE_IGNORED
-                .of("container " + container + " accepts no connections")
+        return ruleIgnored(container)
                 .because(
                         "the agent has closed the container since its start, for example because of a sidecar's label")
                 .fix("restart " + container);
+    }
+
+    private static Diagnosis ruleIgnored(String container) {
+        return ProblemCode.RULE_IGNORED.of("container " + container + " accepts no connections");
     }
 
     static Diagnosis labelUnused(String container, String reason) {

@@ -53,8 +53,7 @@ record DockerRules(
                 usesLabel |= option == null;
                 RuleSetting setting = option == null ? container.labels().rule() : option;
                 set(endpoint.key(), container.name(), setting);
-                if (setting instanceof RuleSetting.Absent
-                        && container.labelledNetworks().contains(endpoint.network())) {
+                if (setting instanceof RuleSetting.Absent && endpoint.networkHasRule()) {
                     close(
                             endpoint.key(),
                             DockerProblems.ruleOnNetwork(container.name(), endpoint.network()));
@@ -102,7 +101,7 @@ record DockerRules(
 
     private boolean isOpen(String key) {
         Optional<AccessRule> rule = rules.get(key);
-        return rule != null && rule.map(AccessRule::isOpen).orElse(true);
+        return rule != null && AccessRule.admitsAll(rule.orElse(null));
     }
 
     private void close(String key, Diagnosis reason) {

@@ -2,9 +2,9 @@
 package warren.agent.docker;
 
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Finds access rules that a user has put into the labels of a Docker network. Docker does not pass
@@ -19,15 +19,13 @@ final class NetworkLabels {
         this.docker = docker;
     }
 
-    /// The names of the container's networks whose labels may be meant to restrict access.
-    Set<String> restricting(DockerContainer container) throws IOException {
-        Set<String> names = new HashSet<>();
+    /// Marks the container's endpoints on networks whose labels may be meant to restrict access.
+    DockerContainer mark(DockerContainer container) throws IOException {
+        List<DockerContainer.Endpoint> all = new ArrayList<>();
         for (DockerContainer.Endpoint endpoint : container.endpoints()) {
-            if (restricts(endpoint.networkId())) {
-                names.add(endpoint.network());
-            }
+            all.add(restricts(endpoint.networkId()) ? endpoint.onNetworkWithRule() : endpoint);
         }
-        return names;
+        return container.with(all);
     }
 
     private boolean restricts(String id) throws IOException {

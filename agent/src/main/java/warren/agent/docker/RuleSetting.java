@@ -30,7 +30,9 @@ sealed interface RuleSetting {
 
     /// Whether the user may have meant to keep any client out.
     default boolean restricts() {
-        return this instanceof Valid(AccessRule rule) ? !rule.isOpen() : this instanceof Invalid;
+        return this instanceof Valid(AccessRule rule)
+                ? !AccessRule.admitsAll(rule)
+                : this instanceof Invalid;
     }
 
     /// The rule among the options of Warren's driver; null if there is none.

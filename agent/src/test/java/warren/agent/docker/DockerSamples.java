@@ -111,10 +111,10 @@ public final class DockerSamples {
     static Diagnosis unknownNetwork(String name) {
         List<LocalNetwork> local =
                 List.of(
-                        new LocalNetwork("1", "green", 1, false, false),
-                        new LocalNetwork("2", "blue", 2, false, false),
-                        new LocalNetwork("3", "back", 3, true, false),
-                        new LocalNetwork("4", "shop_default", 0, false, false));
+                        new LocalNetwork("1", "green", 1, false, false, ""),
+                        new LocalNetwork("2", "blue", 2, false, false, ""),
+                        new LocalNetwork("3", "back", 3, true, false, ""),
+                        new LocalNetwork("4", "shop_default", 0, false, false, ""));
         return setting(name).problems(local).getFirst();
     }
 
