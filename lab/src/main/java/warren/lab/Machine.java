@@ -183,6 +183,13 @@ public final class Machine implements AutoCloseable {
         }
     }
 
+    /// Like [#start], in one of this machine's named network namespaces.
+    public Running startIn(String namespace, Path log, String... command) {
+        List<String> line = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
+        line.addAll(List.of(command));
+        return start(log, line.toArray(String[]::new));
+    }
+
     /// Kills all programs and removes what a reboot would: links other than the machine's Ethernet
     /// interfaces, firewall rules, and runtime files. Other files stay.
     public void reboot() {

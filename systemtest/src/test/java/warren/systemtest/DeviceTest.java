@@ -234,6 +234,12 @@ final class DeviceTest {
         laptop.awaitPing("10.100.0.4");
         assertReachesNoneOf(gossip, VAULT, "vault.warren.internal");
 
+        gateway.stopAgent("KILL");
+        gateway.machine().sh("nft flush ruleset");
+        assertReachesNoneOf(gossip, VAULT);
+        gateway.startAgent();
+        laptop.awaitPing("10.100.0.4");
+
         long before = echoRequests(other, "web");
         laptop.machine()
                 .sh(
@@ -273,7 +279,7 @@ final class DeviceTest {
                         """
                 wg set warren peer $(wg show warren peers) allowed-ips 0.0.0.0/0,::/0
                 for prefix in 10.2.0.0/24 10.9.0.2 10.100.0.0/16 %s; do ip route replace $prefix dev warren; done
-                ip addr add fd99::2/128 dev warren nodad
+                ip addr replace fd99::2/128 dev warren nodad
                 """
                                 .formatted(gossip));
         List<String> targets =

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -131,12 +130,9 @@ final class FailClosedTest {
     }
 
     private static void knock(WarrenNode node, String container, List<String> addresses) {
-        String[] command =
-                Stream.concat(
-                                Stream.of("ip", "netns", "exec", container),
-                                Stream.of(UdpKnock.sender(container, addresses)))
-                        .toArray(String[]::new);
-        node.machine().start(node.machine().file("/run/knock.log"), command);
+        Machine machine = node.machine();
+        machine.startIn(
+                container, machine.file("/run/knock.log"), UdpKnock.sender(container, addresses));
     }
 
     /// Waits for new datagrams of the admitted clients, which shows that the receivers work.

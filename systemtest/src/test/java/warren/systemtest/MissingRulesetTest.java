@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -116,11 +115,12 @@ final class MissingRulesetTest {
 
     /// @param container empty for the machine itself
     private static void start(Machine machine, String container, String... command) {
-        Stream<String> enter =
-                container.isEmpty() ? Stream.empty() : Stream.of("ip", "netns", "exec", container);
-        machine.start(
-                machine.file("/run/knock.log"),
-                Stream.concat(enter, Stream.of(command)).toArray(String[]::new));
+        Path log = machine.file("/run/knock.log");
+        if (container.isEmpty()) {
+            machine.start(log, command);
+        } else {
+            machine.startIn(container, log, command);
+        }
     }
 
     private static List<String> arrived() {
