@@ -37,8 +37,6 @@ public final class FastPath implements AutoCloseable {
     private static final Marker MARKER = new Marker(NodeNetwork.FAST_PATH_LINK, "wxfast");
 
     private final Programs programs;
-    private final LoadedObject object;
-    private final Rtnetlink links;
     private final DestinationTable destinations;
     private final PermitTable permits;
     private final BridgePorts bridgePorts;
@@ -49,11 +47,10 @@ public final class FastPath implements AutoCloseable {
 
     private FastPath(Programs programs) {
         this.programs = programs;
-        this.object = programs.object();
-        this.links = programs.links();
+        LoadedObject object = programs.object();
         this.destinations = new DestinationTable(new Trie(object.map("destinations")));
         this.permits = new PermitTable(object.map("permits"));
-        this.bridgePorts = new BridgePorts(object.map("bridge_ports"), links);
+        this.bridgePorts = new BridgePorts(object.map("bridge_ports"), programs.links());
     }
 
     /// Loads the programs, without attaching them.
@@ -101,13 +98,15 @@ public final class FastPath implements AutoCloseable {
 
     /// The Ethernet address inside a container; null while its interface is not there.
     public @Nullable MacAddress containerMac(Link hostEnd) throws IOException {
-        Link inside = links.peerOf(hostEnd);
+        Link inside = programs.links().peerOf(hostEnd);
         return inside == null ? null : inside.address();
     }
 
     /// Attaches the programs to exactly these links, and turns them on. Other links keep Warren's
     /// qdisc, because a link drops what it sends while a qdisc is added or deleted.
     public void attach(Filters present, Map<Integer, Hook> hooks) throws IOException {
+        LoadedObject object = programs.object();
+        Rtnetlink links = programs.links();
         Map<Integer, BpfProgram> wanted = new HashMap<>();
         present.owned().forEach(link -> wanted.put(link, object.program("wr_idle")));
         for (Map.Entry<Integer, Hook> hook : hooks.entrySet()) {
@@ -127,7 +126,7 @@ public final class FastPath implements AutoCloseable {
     /// Stops this agent's programs until the next [#attach]. Unlike [#turnOffAll], it opens
     /// nothing.
     public void turnOff() throws IOException {
-        object.map("marker").delete(ONLY_KEY);
+        programs.object().map("marker").delete(ONLY_KEY);
     }
 
     /// Turns off the programs of this agent or of an earlier one. They stay attached.
@@ -152,7 +151,7 @@ public final class FastPath implements AutoCloseable {
         if (closed) {
             throw new IOException("the agent is stopping");
         }
-        long[] sums = object.map("vxlan_bytes").sum(ONLY_KEY);
+        long[] sums = programs.object().map("vxlan_bytes").sum(ONLY_KEY);
         return new ByteCounts(sums[0], sums[1]);
     }
 

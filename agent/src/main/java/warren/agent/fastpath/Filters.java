@@ -15,7 +15,8 @@ import warren.linux.netlink.NetlinkException;
 import warren.linux.tc.TrafficControl;
 import warren.linux.tc.TrafficControl.Direction;
 
-/// The qdiscs and tc filters of all links at one moment, and changes to Warren's filters.
+/// The qdiscs and tc filters of all links at one moment, kept up to date with the changes to
+/// Warren's filters that are made through this object.
 public final class Filters {
     /// The places of Warren's filters. They follow other programs' filters, because by default `tc`
     /// gives a new filter the priority 49152, or puts it ahead of the existing ones.
@@ -149,7 +150,7 @@ public final class Filters {
                 .toList();
     }
 
-    /// Attaches exactly these programs of the fast path, by link. Call it once.
+    /// Attaches exactly these programs of the fast path,  by link.
     void setFastPath(Map<Integer, BpfProgram> wanted) throws IOException {
         for (Map.Entry<Integer, BpfProgram> each : wanted.entrySet()) {
             attach(each.getKey(), Slot.FAST_PATH, each.getValue());
@@ -180,6 +181,7 @@ public final class Filters {
                 tc.addClsact(link);
             }
             slot.replace(tc, link, program);
+            programs.put(new Place(link, slot), program.id());
         } catch (NetlinkException e) {
             throwUnlessGone(e);
         }

@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
@@ -29,8 +31,6 @@ import warren.net.port.FixedPorts;
 /// @param vxlanSenders nodes that may send by VXLAN
 /// @param isolation the isolated networks
 /// @param devices the devices whose gateway is this node
-/// @param marksForRouting whether the node has the dropping [PolicyRules]
-/// @param dockerBridge the name of the link of Docker's gateway bridge
 public record NftRuleset(
         String tunnel,
         List<IpPrefix> overlay,
@@ -44,8 +44,7 @@ public record NftRuleset(
         Devices devices,
         AccessFilters access,
         UnusedAddresses unused,
-        boolean marksForRouting,
-        String dockerBridge) {
+        FailClosedMarks marks) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = FixedPorts.INSIDE_TUNNEL;
 
@@ -55,7 +54,6 @@ public record NftRuleset(
     public NftRuleset {
         overlay = List.copyOf(overlay);
         containers = List.copyOf(containers);
-
         vxlanSenders = List.copyOf(vxlanSenders);
     }
 
@@ -172,7 +170,7 @@ public record NftRuleset(
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
         ShortcutRules.addTunnel(script, tunnel, ports, counted);
         FailClosedRules.addIngress(script);
-        if (marksForRouting) {
+        if (marks.forRouting()) {
             MarkRules.add(script, List.of(overlay.getFirst(), overlay.getLast(), nodes));
         }
         rules.addQuarantine();
@@ -241,8 +239,7 @@ public record NftRuleset(
                         devices,
                         access.withPendingOf(loaded.access),
                         unused,
-                        marksForRouting,
-                        dockerBridge);
+                        marks);
         boolean allKept = containers.size() == loaded.containers.size() + added.size();
         if (!before.equals(loaded) || !allKept || loaded.containers.isEmpty()) {
             return null;
@@ -262,17 +259,29 @@ public record NftRuleset(
                 missing.contains(NftFeature.REJECT)
                         ? "drop"
                         : "reject with icmpx type admin-prohibited";
+        // Docker may create the bridge at any time, and isolation must hold from its first packet.
+        String bridge = Objects.requireNonNullElse(marks.dockerBridge(), DockerBridge.NAME);
         return Map.of(
-                "tunnel", NftScript.quote(tunnel),
-                "port", String.valueOf(ports.tunnel),
-                "containers", '"' + NodeNetwork.CONTAINER_LINKS + "*\"",
-                "gwbridge", NftScript.quote(dockerBridge),
-                "gateway", NodeNetwork.GATEWAY_IPV4.toString(),
-                "overlay4", overlay.getFirst().toString(),
-                "overlay6", overlay.getLast().toString(),
-                "nodes", nodes.toString(),
-                "drop", count + "drop",
-                "refuse", count + refuse);
+                "tunnel",
+                NftScript.quote(tunnel),
+                "port",
+                String.valueOf(ports.tunnel),
+                "containers",
+                '"' + NodeNetwork.CONTAINER_LINKS + "*\"",
+                "gwbridge",
+                NftScript.quote(bridge),
+                "gateway",
+                NodeNetwork.GATEWAY_IPV4.toString(),
+                "overlay4",
+                overlay.getFirst().toString(),
+                "overlay6",
+                overlay.getLast().toString(),
+                "nodes",
+                nodes.toString(),
+                "drop",
+                count + "drop",
+                "refuse",
+                count + refuse);
     }
 
     /// What this ruleset enforces, one line each. A ruleset that enforces all of it can substitute
@@ -281,8 +290,11 @@ public record NftRuleset(
     Set<String> guarantees() {
         Set<String> all = new TreeSet<>();
         all.add("network " + List.of(tunnel, ports.tunnel, overlay, nodes));
-        all.add("checked " + FailClosedRules.CHECKED + " " + dockerBridge);
-        if (marksForRouting) {
+        all.add("checked " + FailClosedRules.CHECKED);
+        if (marks.dockerBridge() != null) {
+            all.add("bridge " + marks.dockerBridge());
+        }
+        if (marks.forRouting()) {
             all.add("mark " + PolicyRules.MARK);
         }
         all.add("served " + new TreeSet<>(hostPorts.served()));

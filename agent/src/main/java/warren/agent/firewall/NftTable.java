@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.agent.problem.ProblemException;
 import warren.control.api.Diagnosis;
@@ -44,8 +43,7 @@ final class NftTable implements AutoCloseable {
                     NftRuleset.Devices.NONE,
                     AccessFilters.NONE,
                     UnusedAddresses.NONE,
-                    true,
-                    DockerBridge.NAME);
+                    FailClosedMarks.ALL);
 
     private final Nft nft;
     private final Path file;

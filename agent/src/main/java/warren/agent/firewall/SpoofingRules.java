@@ -111,7 +111,9 @@ final class SpoofingRules {
         ShortcutRules.addPrerouting(script);
         script.add(Hook.PREROUTING, FROM_OTHERS);
 
-        FailClosedRules.addDockerBridge(script);
+        if (rules.marks().dockerBridge() != null) {
+            FailClosedRules.addDockerBridge(script);
+        }
         ShortcutRules.addPostrouting(script);
         FailClosedRules.addEgress(script);
         script.add(Hook.POSTROUTING, "ip saddr $overlay4 $drop\ngoto wr_underlay");

@@ -81,6 +81,8 @@ public record NodeNetwork(
     /// container's too.
     public static final String FAIL_CLOSED_LINK = CONTAINER_LINKS + "safe";
 
+    private static final List<String> MARKER_LINKS = List.of(FAST_PATH_LINK, FAIL_CLOSED_LINK);
+
     /// Starts like the names of containers' links, so that the rules for those cover it.
     public static final String DEVICE_LINK = CONTAINER_LINKS + "dev";
 
@@ -285,8 +287,7 @@ public record NodeNetwork(
         return Snapshot.isOurs(link)
                 && "veth".equals(link.kind())
                 && link.name().startsWith(CONTAINER_LINKS)
-                && !link.name().equals(FAST_PATH_LINK)
-                && !link.name().equals(FAIL_CLOSED_LINK);
+                && !MARKER_LINKS.contains(link.name());
     }
 
     /// The initial settings of a Warren link: the alias that marks it.

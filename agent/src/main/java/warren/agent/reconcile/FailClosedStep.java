@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.fastpath.FailClosedFilters;
 import warren.agent.fastpath.Filters;
+import warren.agent.firewall.FailClosedMarks;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.host.Host;
 import warren.agent.kernel.DockerBridge;
@@ -39,12 +40,17 @@ final class FailClosedStep {
     private final Kernel kernel;
     private final PacketFilter netfilter;
     private @Nullable FailClosedFilters filters;
+    private @Nullable Filters attached;
 
     /// Why a link lacks working filters, apart from new CNI links; null if none does.
     private @Nullable String obstacle;
 
-    /// Whether the ruleset sets the mark that the dropping rules need, as of the last [#readHost].
-    private boolean marksForRouting;
+    // As of the last [#readHost], so that the ruleset of that pass has their marks.
+    private FailClosedMarks marks = FailClosedMarks.NONE;
+    private @Nullable Link dockerBridge;
+
+    /// Whether the kernel may have dropping rules, such as those of an earlier agent.
+    private boolean mayHaveRules = true;
 
     /// Whether the egress filters pass all packets, because those of a flowtable have no mark.
     private boolean egressOpen;
@@ -58,25 +64,29 @@ final class FailClosedStep {
         this.kernel = kernel;
     }
 
-    /// Decides on [#marksForRouting]. The mark outlasts the rules that need it by one pass.
-    void readHost(NetworkMap map) throws IOException {
+    /// Decides on [#marks]. The mark for routing outlasts the rules that need it by one pass.
+    void readHost(NetworkMap map, Snapshot snapshot) throws IOException {
         if (filters == null) {
-            try {
+            try { // in each full pass, because the cause may be temporary, such as low memory
                 filters = host.loadFailClosedFilters();
             } catch (IOException e) {
                 setObstacle(String.valueOf(e.getMessage()));
             }
         }
-        marksForRouting = needsRules(map) || PolicyRules.anyDrops(kernel.rules());
+        mayHaveRules = needsRules(map) || (mayHaveRules && PolicyRules.anyDrops(kernel.rules()));
+        dockerBridge = DockerBridge.find(snapshot);
+        marks =
+                new FailClosedMarks(
+                        mayHaveRules, dockerBridge == null ? null : dockerBridge.name());
     }
 
-    boolean marksForRouting() {
-        return marksForRouting;
+    FailClosedMarks marks() {
+        return marks;
     }
 
     /// Whether to install the dropping rules now.
     boolean wantsRules(NetworkMap map) {
-        return marksForRouting && needsRules(map);
+        return marks.forRouting() && needsRules(map);
     }
 
     /// The rules stay while any CNI container runs, because otherwise each start of such a
@@ -90,7 +100,7 @@ final class FailClosedStep {
     /// Whether only a full pass can bring the filters, the dropping rules and their mark up to
     /// date.
     boolean isOutdated(NetworkMap map) {
-        return needsRules(map) != marksForRouting || egressOpen != netfilter.hasFlowtable();
+        return needsRules(map) != marks.forRouting() || egressOpen != netfilter.hasFlowtable();
     }
 
     /// Whether a container is waiting for [#CNI_DELAY_NANOS], whose end causes no kernel event.
@@ -107,21 +117,28 @@ final class FailClosedStep {
     /// running link drops what it sends while the kernel adds a qdisc.
     void apply(NetworkMap map, Snapshot snapshot, Link tunnel) {
         egressOpen = netfilter.hasFlowtable();
+        attached = null;
         if (filters == null) {
             return;
         }
         try {
             filters.setEgressOpen(egressOpen);
             Filters present = filters.present();
-            setObstacle(filters.attach(present, links(map, snapshot, tunnel, present)));
+            String bypass = filters.attach(present, links(map, snapshot, tunnel, present));
             // Docker containers have a second interface on this bridge.
-            Link bridge = DockerBridge.find(snapshot);
-            if (bridge != null && !map.local().containers().isEmpty()) {
-                filters.attachEgress(present, bridge.index());
+            if (dockerBridge != null && !map.local().containers().isEmpty()) {
+                filters.attachEgress(present, dockerBridge.index());
             }
+            setObstacle(bypass);
+            attached = present;
         } catch (IOException e) {
             setObstacle(String.valueOf(e.getMessage()));
         }
+    }
+
+    /// The filters of all links as the last [#apply] has left them; null if that failed.
+    @Nullable Filters attached() {
+        return attached;
     }
 
     /// Like [#apply], for the new link of one container.

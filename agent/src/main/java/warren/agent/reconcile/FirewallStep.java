@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import warren.agent.access.Admissions;
 import warren.agent.container.Container;
 import warren.agent.device.Device;
+import warren.agent.firewall.FailClosedMarks;
 import warren.agent.firewall.HostFirewall;
 import warren.agent.firewall.HostPorts;
 import warren.agent.firewall.NftRuleset;
@@ -18,7 +19,6 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.firewall.RulesetProblems;
 import warren.agent.firewall.UnusedAddresses;
 import warren.agent.kernel.Change;
-import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
@@ -35,7 +35,6 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.api.Diagnosis;
-import warren.linux.route.Link;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -54,8 +53,7 @@ public final class FirewallStep {
 
     // As of the last [#readHost].
     private Forwarding.Borrowed forwarding = Forwarding.Borrowed.NONE;
-    private boolean marksForRouting;
-    private String dockerBridge = DockerBridge.NAME;
+
     private List<AddressPlan.Conflict> conflicts = List.of();
     private List<LocalNetworks.Displaced> displaced = List.of();
 
@@ -75,10 +73,7 @@ public final class FirewallStep {
     }
 
     /// Reads the inputs of the ruleset that only a full pass updates.
-    void readHost(NetworkMap map, Snapshot snapshot, boolean marksForRouting) throws IOException {
-        this.marksForRouting = marksForRouting;
-        Link bridge = DockerBridge.find(snapshot);
-        dockerBridge = bridge == null ? DockerBridge.NAME : bridge.name();
+    void readHost(NetworkMap map, Snapshot snapshot) throws IOException {
         forwarding = Forwarding.borrowed(snapshot, kernel, !map.local().containers().isEmpty());
         conflicts = map.local().addresses().conflicts();
         displaced = map.local().networks().displaced();
@@ -120,7 +115,11 @@ public final class FirewallStep {
     }
 
     /// Loads the ruleset for the map's containers, without reading the kernel's links.
-    void load(NetworkMap map, Admissions admissions, List<NftRuleset.VxlanSender> senders)
+    void load(
+            NetworkMap map,
+            Admissions admissions,
+            List<NftRuleset.VxlanSender> senders,
+            FailClosedMarks marks)
             throws IOException {
         ClusterDescriptor cluster = map.cluster();
         filter.applyRuleset(
@@ -137,8 +136,7 @@ public final class FirewallStep {
                         devices(map),
                         admissions.filters(),
                         unusedAddresses(map),
-                        marksForRouting,
-                        dockerBridge));
+                        marks));
     }
 
     private static UnusedAddresses unusedAddresses(NetworkMap map) {

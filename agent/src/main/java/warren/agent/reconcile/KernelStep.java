@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
@@ -119,16 +118,15 @@ public final class KernelStep {
         network = current;
         desired = next;
         // The routing rules need the links' settings, and must be in place before a new link is up.
-        Map<Boolean, List<Change>> isSetting =
-                changes.stream().collect(Collectors.partitioningBy(Change.Set.class::isInstance));
-        boolean complete = apply(requireNonNull(isSetting.get(true)), found);
+        int settings = (int) changes.stream().takeWhile(Change.Set.class::isInstance).count();
+        boolean complete = apply(changes.subList(0, settings), found);
         apply(
                 PolicyRules.changes(
                         NodeAddress.inside(map.cluster()),
                         failClosed.wantsRules(map),
                         kernel.rules()),
                 found);
-        complete &= apply(requireNonNull(isSetting.get(false)), found);
+        complete &= apply(changes.subList(settings, changes.size()), found);
         if (complete && disturbed) {
             LOG.log(
                     Level.INFO,

@@ -132,7 +132,8 @@ public final class Pass {
         if (before != null) {
             routes.enableForwarding(planned, before, found);
             if (vxlan.prepare(before, host.nanoTime(), found)) {
-                firewall.load(planned, admissions, vxlan.near()); // VXLAN may enter only now
+                // VXLAN may enter only now.
+                firewall.load(planned, admissions, vxlan.near(), failClosed.marks());
             }
             tunnel = startTunnel(before);
         }
@@ -157,7 +158,7 @@ public final class Pass {
                 fastPath.withdrawInherited(); // the filters would drop what 0.3.0's programs send
             }
             Snapshot links = routes.apply(applied, tunnel.index, before, found);
-            fastPath.apply(applied, links, tunnel.index);
+            fastPath.apply(applied, links, tunnel.index, failClosed.attached());
             peers.routed(applied);
         } else if (attached != null) {
             routes.add(planned, attached);
@@ -179,14 +180,14 @@ public final class Pass {
             throws IOException {
         try {
             if (before != null) {
-                failClosed.readHost(planned);
-                firewall.readHost(planned, before, failClosed.marksForRouting());
+                failClosed.readHost(planned, before);
+                firewall.readHost(planned, before);
             }
             // An earlier agent's programs may admit more than these filters do.
             if (!admissions.filters().equals(AccessFilters.NONE)) {
                 fastPath.withdrawInherited();
             }
-            firewall.load(planned, admissions, vxlan.near());
+            firewall.load(planned, admissions, vxlan.near(), failClosed.marks());
             access.loaded(admissions, planned);
         } catch (IOException e) {
             throw before == null ? e : firewall.failClosed(before, e);

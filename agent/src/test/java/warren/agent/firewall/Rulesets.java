@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -82,8 +81,7 @@ final class Rulesets {
                                 block("fd22::a64:400/122", "fd22::/48"),
                                 block("10.100.200.0/29", "10.100.200.0/24")),
                         isolation.all()),
-                true,
-                DockerBridge.NAME);
+                FailClosedMarks.ALL);
     }
 
     private static UnusedAddresses.Block block(String prefix, String network) {
@@ -194,8 +192,7 @@ final class Rulesets {
                 FULL.devices(),
                 access,
                 FULL.unused(),
-                FULL.marksForRouting(),
-                FULL.dockerBridge());
+                FULL.marks());
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
@@ -212,8 +209,7 @@ final class Rulesets {
                 NftRuleset.Devices.NONE,
                 AccessFilters.NONE,
                 UnusedAddresses.NONE,
-                false,
-                DockerBridge.NAME);
+                FailClosedMarks.NONE);
     }
 
     static <T> List<Set<T>> subsets(T[] all) {

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.firewall.AccessFilters;
+import warren.agent.firewall.FailClosedMarks;
 import warren.agent.firewall.HostPorts;
 import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.UnusedAddresses;
-import warren.agent.kernel.DockerBridge;
 import warren.agent.kernel.Forwarding;
 import warren.cluster.probe.Probe;
 import warren.lab.Lan;
@@ -87,8 +87,7 @@ class ProbeSocketTest {
                         NftRuleset.Devices.NONE,
                         AccessFilters.NONE,
                         UnusedAddresses.NONE,
-                        false,
-                        DockerBridge.NAME);
+                        FailClosedMarks.NONE);
         machine.runWithInput(rules.text(Set.of()), "nft", "-f", "-").orFail();
         return socket;
     }

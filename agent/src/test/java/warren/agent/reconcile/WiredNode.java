@@ -352,12 +352,13 @@ final class WiredNode implements AutoCloseable {
                     fastPath.checkRules(filter);
                     routes.enableForwarding(map.get(), before, found);
                     if (vxlan.prepare(before, 0, found)) {
-                        firewall.load(map.get(), admissions(), vxlan.near());
+                        firewall.load(map.get(), admissions(), vxlan.near(), failClosed.marks());
                     }
                     fastPath.apply(
                             map.get(),
                             routes.apply(map.get(), tun.index(), before, found),
-                            tun.index());
+                            tun.index(),
+                            failClosed.attached());
                     assertEquals(List.of(), found);
                 });
     }
@@ -370,9 +371,9 @@ final class WiredNode implements AutoCloseable {
         if (vxlan.stopUntrusted(map.get(), before)) {
             fastPath.withdrawInherited();
         }
-        failClosed.readHost(map.get());
-        firewall.readHost(map.get(), before, failClosed.marksForRouting());
-        firewall.load(map.get(), admissions(), vxlan.near());
+        failClosed.readHost(map.get(), before);
+        firewall.readHost(map.get(), before);
+        firewall.load(map.get(), admissions(), vxlan.near(), failClosed.marks());
     }
 
     private Admissions admissions() {

@@ -213,7 +213,9 @@ public final class FastPathStep implements Feature {
     }
 
     /// Puts all eligible containers and peers on the fast path.
-    public void apply(NetworkMap map, Snapshot snapshot, int tunnel) {
+    ///
+    /// @param known the links' filters, if this pass has already read them
+    public void apply(NetworkMap map, Snapshot snapshot, int tunnel, @Nullable Filters known) {
         vetoes.readHost(map.local().trusted(), snapshot);
         if (checked != null) { // this pass may have changed the links and the routing rules
             checkRules(checked);
@@ -228,7 +230,13 @@ public final class FastPathStep implements Feature {
             withdraw(failure.reason);
         } else {
             try {
-                activate(load(), map, snapshot, tunnel);
+                Loaded with = load();
+                activate(
+                        with,
+                        map,
+                        snapshot,
+                        tunnel,
+                        known == null ? with.fastPath.filters() : known);
             } catch (IOException e) {
                 fail(e);
             }
@@ -248,12 +256,13 @@ public final class FastPathStep implements Feature {
         return now;
     }
 
-    private void activate(Loaded with, NetworkMap map, Snapshot snapshot, int tunnel)
+    private void activate(
+            Loaded with, NetworkMap map, Snapshot snapshot, int tunnel, Filters filters)
             throws IOException {
         boolean inherited = state == Inactive.UNCONTROLLED;
         // The rules may have changed while the programs were off.
         var _ = revokePermits(with.fastPath.permits());
-        Filters filters = with.fastPath.filters();
+
         FastPathPlan next =
                 with.survey.run(
                         map, it -> limits.exclusion(it, admitted), snapshot, filters, tunnel);
