@@ -41,7 +41,7 @@ classes_with() {
 # soak_seeds REGEX: every class that reads the seed, with 50 consecutive seeds.
 soak_seeds() {
     local seed classes
-    classes=$(classes_with '"warren[.]seed"|extends TwoPermanentNodes' "$1" | grep -v ExploreTest |
+    classes=$(classes_with '"warren[.]seed"|extends TwoPermanentNodes|new RuleTestNode' "$1" | grep -v ExploreTest |
         grep -Fxf <(awk -F '\t' '$3 !~ /kernel|soak/ { print $1 }' "$results/tests.tsv") | paste -sd ,)
     for ((seed = WARREN_SEED; seed < WARREN_SEED + 50; seed++)); do
         plan_tests "seed $seed" ci -Dtest="${classes:-none}" -Dtest.excludedGroups=kernel,soak -Dwarren.seed="$seed"
