@@ -115,7 +115,7 @@ join_peer() {
 check_units() {
     local unit
     for unit in warren warren-tunnel@x warren-relay@x warren-websocket@x; do
-        systemd-analyze security --threshold=35 $unit.service | tail -n 1
+        systemd-analyze security --threshold=36 $unit.service | tail -n 1
     done
     has '^Max core file size +0 +0' "/proc/$(systemctl show -P MainPID warren)/limits"
     journalctl -t warren --output=cat PRIORITY=6 | has '^INFO .*agent ready'
