@@ -3,7 +3,6 @@ package warren.agent.firewall;
 
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.DockerBridge;
-import warren.agent.kernel.PolicyRules;
 
 /// The marks that the ruleset sets only on some nodes, because every packet pays for each rule.
 ///
