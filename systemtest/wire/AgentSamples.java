@@ -7,7 +7,7 @@ import warren.agent.member.AbsencesSample;
 import warren.agent.names.ShareSamples;
 import warren.agent.peer.DisguisedProbeSamples;
 
-/// Prints the agent's formats that 44c7da73 lacks: a name and Base64, separated by a tab.
+/// Prints the agent's other formats: a name and Base64, separated by a tab.
 public final class AgentSamples {
     static void main() {
         AdmissionSamples.printAll();

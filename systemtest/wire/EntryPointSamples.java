@@ -23,10 +23,11 @@ final class EntryPointSamples {
         ExtensionSamples.main();
         WebSocketUrl url = WebSocketUrl.parse("wss://entry.example:8443/warren#" + "ab".repeat(32));
         NodeRecord record =
-                NodeRecord.signWithEntryPoint(
+                NodeRecord.signWithOptionalFields(
                         WireDecoder.entry(SENDER).record.content(),
                         new PublicKey(Nodes.secret(5).toBytes()),
                         url,
+                        null,
                         SENDER,
                         Nodes.CLUSTER);
         print("entry-point-record", record.toBytes());

@@ -23,9 +23,11 @@ final class ExtensionSamples {
     static void main() {
         NetworkSamples.main();
         NodeRecord rotating =
-                NodeRecord.signWithNextKey(
+                NodeRecord.signWithOptionalFields(
                         WireDecoder.entry(SENDER).record.content(),
                         new X25519().publicKey(new PrivateKey(Nodes.secret(5).toBytes())),
+                        null,
+                        null,
                         SENDER,
                         Nodes.CLUSTER);
         print("next-key-record", rotating.toBytes());

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Reads the JSON that earlier releases wrote. `systemtest/wire-samples` creates the samples.
 final class ApiSamplesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3", "44c7da73", "542508b9"})
+    @ValueSource(strings = "82335dca")
     void everyFieldIsReadAndWrittenBack(String release) throws Exception {
         List<String> lines =
                 Files.readAllLines(Path.of("src/test/resources/wire", release, "api.tsv"));

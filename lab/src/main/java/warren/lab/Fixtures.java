@@ -10,7 +10,7 @@ import java.util.List;
 /// The checkout is the parent of the working directory, or the system property `warren.checkout`.
 public final class Fixtures {
     /// The name of the newest release, for the script `old-release`.
-    public static final String LAST_RELEASE = "542508b9";
+    public static final String LAST_RELEASE = "82335dca";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.lab.Command;
+import warren.lab.Fixtures;
 
 /// The generators of `systemtest/wire-samples` use internal classes, and Maven does not compile
 /// them.
@@ -31,7 +32,7 @@ final class WireSamplesScriptTest {
                         Duration.ofMinutes(10))
                 .orFail();
 
-        assertEquals(samples(Path.of(".."), "542508b9"), samples(output, "next"));
+        assertEquals(samples(Path.of(".."), Fixtures.LAST_RELEASE), samples(output, "next"));
     }
 
     private static String samples(Path root, String release) {

@@ -25,7 +25,7 @@ import warren.net.WebSocketUrl;
 
 /// Reads what earlier releases wrote. `systemtest/wire-samples` creates the samples.
 @ParameterizedClass
-@ValueSource(strings = {"44c7da73", "542508b9"})
+@ValueSource(strings = "82335dca")
 final class WebSocketSamplesTest {
     private static final Path SAMPLES = Path.of("src/test/resources/wire");
 
@@ -87,7 +87,7 @@ final class WebSocketSamplesTest {
                 new Settings(
                         51820,
                         51822,
-                        release.equals("44c7da73") ? ProbePorts.NONE : new ProbePorts(7, 8, 9),
+                        new ProbePorts(7, 8, 9),
                         new Settings.Server(address, 51821, true, "certificate\nkey\n"),
                         Map.of(-7L, urls),
                         new ProxySettings("http://user:password@proxy.example:3128", "10.0.0.0/8"),

@@ -11,7 +11,7 @@ import warren.agent.store.WireSamples;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
 
-/// Reads the admission messages that 542508b9 wrote.
+/// Reads the admission messages that the last release wrote.
 final class AdmissionSamplesTest {
     @Test
     void messagesKeepTheirLayout() throws IOException {
@@ -22,7 +22,7 @@ final class AdmissionSamplesTest {
     }
 
     private static void assertLayout(String name, AdmissionMessage message) throws IOException {
-        byte[] sample = WireSamples.read("542508b9", name);
+        byte[] sample = WireSamples.read("82335dca", name);
         assertEquals(message, AdmissionMessage.parse(sample));
         assertArrayEquals(sample, message.encode());
     }

@@ -24,7 +24,7 @@ import warren.net.IpAddress;
 
 /// Reads the grant messages and files that earlier releases wrote.
 @ParameterizedClass
-@ValueSource(strings = {"44c7da73", "542508b9"})
+@ValueSource(strings = "82335dca")
 final class GrantSamplesTest {
     @Parameter String release;
 

@@ -26,7 +26,7 @@ final class DeviceSamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"44c7da73/gateway", "542508b9/gateway"})
+    @ValueSource(strings = {"44c7da73/gateway", "542508b9/gateway", "82335dca/gateway"})
     void theKeysMatchTheConfigurationThatTheDeviceReceived(String sample) throws IOException {
         DevicesFile file =
                 DevicesFile.parse(

@@ -23,7 +23,7 @@ import warren.agent.store.WireSamples;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
 
-/// Reads what 542508b9 sent about a shared container.
+/// Reads what the last release sent about a shared container.
 final class ShareSamplesTest {
     @Test
     void theDescriptionKeepsItsLayout() throws IOException {
@@ -69,6 +69,6 @@ final class ShareSamplesTest {
     }
 
     private static byte[] sample(String name) throws IOException {
-        return WireSamples.read("542508b9", name);
+        return WireSamples.read("82335dca", name);
     }
 }

@@ -31,7 +31,7 @@ final class DiagnosticSamplesTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3", "44c7da73", "542508b9"})
+    @ValueSource(strings = "82335dca")
     void anAgentAnswersInTheSameFormat(String release) throws Exception {
         List<byte[]> samples =
                 Files.readAllLines(Path.of("src/test/resources/wire", release, "diagnostics.txt"))

@@ -27,7 +27,7 @@ import warren.net.WebSocketUrl;
 /// An agent starts from an earlier release's state, and uses the files that 110ed4d3 lacks.
 @ExtendWith(FastCurves.class)
 @ParameterizedClass
-@ValueSource(strings = {"44c7da73", "542508b9"})
+@ValueSource(strings = {"44c7da73", "542508b9", "82335dca"})
 final class FrozenGatewayTest {
     @Parameter String release;
 

@@ -18,7 +18,7 @@ import warren.paths.DisguisedProbe;
 import warren.paths.ProbeLengths;
 import warren.wireguard.X25519;
 
-/// Reads the disguised probes that 542508b9 wrote.
+/// Reads the disguised probes that the last release wrote.
 final class DisguisedProbeSamplesTest {
     @ParameterizedTest
     @ValueSource(ints = {ProbeLengths.HANDSHAKE, ProbeLengths.DATA})
@@ -32,7 +32,7 @@ final class DisguisedProbeSamplesTest {
                 ProbeKey.derive(receiver, curve.publicKey(receiver), curve.publicKey(sender));
         for (Probe probe : List.of(new Probe(size, 7, null), new Probe(size, 7, seen))) {
             String name = probe.seen() == null ? "probe-request-" : "probe-reply-";
-            byte[] sample = WireSamples.read("542508b9", name + size);
+            byte[] sample = WireSamples.read("82335dca", name + size);
             assertEquals(probe, Probe.read(DisguisedProbe.head(sample), peerKey));
             assertArrayEquals(sample, DisguisedProbe.seal(probe, key));
         }

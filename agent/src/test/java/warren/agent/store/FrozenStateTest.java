@@ -43,7 +43,8 @@ final class FrozenStateTest {
         "3e15212, false",
         "110ed4d3, false",
         "44c7da73, false",
-        "542508b9, false"
+        "542508b9, false",
+        "82335dca, false"
     })
     void loadsCompletely(String commit, boolean flat) throws IOException {
         String sample = commit + "/b";
@@ -132,16 +133,17 @@ final class FrozenStateTest {
                 StateSamples.contents(directory));
     }
 
-    @Test
-    void anEphemeralNodeKeepsItsTimeout() throws IOException {
-        SavedNode node = StateSamples.copy("542508b9/runner", directory).load();
+    @ParameterizedTest
+    @CsvSource({"542508b9/runner", "82335dca/runner"})
+    void anEphemeralNodeKeepsItsTimeout(String sample) throws IOException {
+        SavedNode node = StateSamples.copy(sample, directory).load();
         assertEquals(Duration.ofHours(2), node.settings().forgetAfter());
         assertEquals(Duration.ofHours(2), node.own().forgetAfter());
     }
 
-    @Test
-    void containersKeepTheirReadinessAndShares() throws IOException {
-        String sample = "542508b9/runner";
+    @ParameterizedTest
+    @CsvSource({"542508b9/runner", "82335dca/runner"})
+    void containersKeepTheirReadinessAndShares(String sample) throws IOException {
         var shop = containers(StateSamples.copy(sample, directory)).all().iterator().next();
         assertEquals(Readiness.STARTING, shop.readiness());
         assertEquals(
@@ -152,7 +154,7 @@ final class FrozenStateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"44c7da73/gateway", "542508b9/gateway"})
+    @CsvSource({"44c7da73/gateway", "542508b9/gateway", "82335dca/gateway"})
     void containersKeepTheirAccessRules(String sample) throws IOException {
         Containers containers = containers(StateSamples.copy(sample, directory));
         assertEquals(

@@ -19,7 +19,7 @@ import warren.net.WebSocketUrl;
 
 /// Reads the `entry-points` file that earlier releases wrote after `warren join --via`.
 @ParameterizedClass
-@ValueSource(strings = {"44c7da73", "542508b9"})
+@ValueSource(strings = {"44c7da73", "542508b9", "82335dca"})
 final class EntryUrlSamplesTest {
     @Parameter String release;
 

@@ -16,7 +16,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 
-/// Adds the formats that 110ed4d3 lacks to [ExtensionDecoder]: an entry point's record and
+/// Adds further formats to [ExtensionDecoder]: an entry point's record and
 /// invitation, an ephemeral node's record, and the epoch exchange.
 final class EntryPointDecoder {
     private EntryPointDecoder() {}

@@ -12,7 +12,7 @@ import warren.cluster.node.WireguardKeys;
 import warren.cluster.probe.KeyNotice;
 import warren.net.PublicKey;
 
-/// Adds the formats that 3e15212 lacks to [WireDecoder].
+/// Adds the formats of key rotation and flat overlays to [WireDecoder].
 final class ExtensionDecoder {
     private ExtensionDecoder() {}
 

@@ -16,7 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.node.Capability;
 import warren.cluster.node.NodeRecord;
 
-/// Reads what earlier releases wrote. `systemtest/wire-samples` creates the samples.
+/// Reads what earlier releases wrote. `systemtest/wire-samples` creates the samples. Of the builds
+/// before the
+/// last release, only the formats that are also stored have samples.
 final class WireSamplesTest {
     private record Sample(List<String> columns) {
         String format() {
@@ -33,19 +35,18 @@ final class WireSamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3", "44c7da73", "542508b9"})
+    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3", "44c7da73", "542508b9", "82335dca"})
     void samplesDecodeAsTheyDidForTheirWriter(String release) throws IOException {
         for (Sample sample : samples(release)) {
             assertEquals(sample.columns().get(2), sample.decode(), sample.format());
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"3e15212, 11", "0.1.0, 14", "110ed4d3, 14", "44c7da73, 14", "542508b9, 14"})
-    void everyDatagramTypeHasASample(String release, long types) throws IOException {
+    @Test
+    void everyDatagramTypeHasASample() throws IOException {
         assertEquals(
-                types,
-                samples(release).stream()
+                14,
+                samples("82335dca").stream()
                         .filter(sample -> sample.format().equals("datagram"))
                         .map(sample -> sample.bytes()[1])
                         .distinct()
@@ -58,7 +59,8 @@ final class WireSamplesTest {
         "0.1.0, 0.1.0, true",
         "110ed4d3, 0.1.0, true",
         "44c7da73, 0.1.0, true",
-        "542508b9, 0.2.0, true"
+        "542508b9, 0.2.0, true",
+        "82335dca, 0.3.0, true"
     })
     void recordsCarryVersionAndCapabilities(
             String release, @Nullable String version, boolean capable) throws IOException {

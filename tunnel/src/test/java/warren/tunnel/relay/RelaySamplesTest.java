@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Reads the files that earlier releases wrote. `systemtest/wire-samples` creates the samples.
 final class RelaySamplesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"3e15212", "0.1.0", "110ed4d3", "44c7da73", "542508b9"})
+    @ValueSource(strings = "82335dca")
     void membersAndSessionsSurviveAnUpgrade(String release) throws IOException {
         Path directory = Path.of("src/test/resources/wire", release);
         Members members =
