@@ -7,7 +7,6 @@ import java.util.Objects;
 import warren.control.Message;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
-import warren.control.NodeRef;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
 
@@ -99,11 +98,5 @@ final class NetworkCommand {
                 .map(NetworkReport.Network::problem)
                 .filter(Objects::nonNull)
                 .forEach(console::warn);
-        if (!report.outdated().isEmpty()) {
-            console.warn(
-                    "these nodes get named networks only after an upgrade: "
-                            + String.join(
-                                    ", ", report.outdated().stream().map(NodeRef::name).toList()));
-        }
     }
 }

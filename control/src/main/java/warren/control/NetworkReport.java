@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The response to `warren network`.
 ///
 /// @param networks all named networks, or the one that was created or removed
-/// @param outdated the members whose release does not support named networks
+/// @param outdated the members whose release is too old for this cluster
 public record NetworkReport(List<Network> networks, List<NodeRef> outdated) implements Message {
     public NetworkReport {
         networks = List.copyOf(networks);

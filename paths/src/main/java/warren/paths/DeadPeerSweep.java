@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
@@ -17,7 +16,7 @@ import warren.net.Endpoint;
 /// every eight seconds, and gossip pings those that answer ([PathEvent.ProbeAnswered]).
 ///
 /// The live nodes share this work: each probes the members between itself and the next live member
-/// on the circle of IDs whose release sweeps too.
+/// on the circle of IDs .
 final class DeadPeerSweep {
     /// A sweep, a repeated handshake and a refutation together take less than 15 s.
     private static final int STEPS = 8;
@@ -53,8 +52,7 @@ final class DeadPeerSweep {
         List<NodeId> next = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get((first + i) % members.size());
-            if (member.state() == MemberState.ALIVE
-                    && member.record().supports(Capability.EXPIRY)) {
+            if (member.state() == MemberState.ALIVE) {
                 break;
             }
             if (isSought(member)) {

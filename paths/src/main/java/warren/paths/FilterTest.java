@@ -80,9 +80,7 @@ final class FilterTest {
 
     /// The fault that the replies point to; null if the handshake and most data have passed.
     @Nullable TunnelHealth filter() {
-        if (!peer.endpoints().answersDisguisedProbes()) {
-            return null;
-        }
+
         if (dataReplies > 0 && 2 * dataReplies <= dataProbes) {
             return TunnelHealth.LOSSY;
         }

@@ -39,7 +39,7 @@ final class HandshakeWatch {
 
     /// Starts a test of the tunnel's endpoint, if a test is due.
     void test(Endpoint tunnel, PathTime now) {
-        if (peer.endpoints().answersDisguisedProbes() && now.hasReached(testAt)) {
+        if (now.hasReached(testAt)) {
             testAt = now.plus(Timings.FILTER_TEST_PAUSE);
             FilterTest test = new FilterTest(peer, tunnel, HANDSHAKE_PROBES, 0);
             test.send(sender, repliedAt -> replied(test, repliedAt));

@@ -15,8 +15,6 @@ import warren.net.port.Loopback;
 /// @param vxlan the one of those from which it may send by VXLAN; null if there is none
 /// @param relays the members that forward for it
 /// @param entryPoint whether it accepts WebSocket connections
-/// @param answersDisguisedProbes whether its release answers [DisguisedProbe]s. If not, their loss
-///     is no sign of a filter
 public record PeerEndpoints(
         NodeId id,
         boolean alive,
@@ -24,8 +22,7 @@ public record PeerEndpoints(
         List<IpAddress> trusted,
         @Nullable IpAddress vxlan,
         List<NodeId> relays,
-        boolean entryPoint,
-        boolean answersDisguisedProbes) {
+        boolean entryPoint) {
     /// The endpoint on this host that leads to the member's tunnel over WebSocket.
     Endpoint overWebSocket() {
         return Loopback.Role.TUNNEL.endpoint(id.low());

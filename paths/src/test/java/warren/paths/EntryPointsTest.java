@@ -63,8 +63,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
                             List.of(),
                             null,
                             List.of(),
-                            i == 1,
-                            true);
+                            i == 1);
             peers.add(Topologies.peer(topology, member));
         }
         entryPoints.update(peers, List.of(), ZERO);
@@ -166,7 +165,7 @@ class EntryPointsTest implements EntryPoints.Outbox {
 
     private static PeerEndpoints entryPoint(int id, boolean alive) {
         return new PeerEndpoints(
-                new NodeId(0, id), alive, List.of(), List.of(), null, List.of(), true, true);
+                new NodeId(0, id), alive, List.of(), List.of(), null, List.of(), true);
     }
 
     @Test

@@ -34,8 +34,7 @@ class FallbacksTest {
                         List.of(),
                         null,
                         List.of(),
-                        false,
-                        true),
+                        false),
                 List.of(relays));
     }
 

@@ -210,7 +210,7 @@ class FilteredPathSimulationTest {
     @Test
     void aFailedRetryOnASlowLinkCostsAtMostTenRoundTrips() {
         cluster(true);
-        hub.ignoreDisguisedProbes();
+        internet.seeThroughDisguises();
         pass(60 + random.nextInt(20));
         internet.delay(hub, Timings.SECOND / 2);
         pass(20);
@@ -226,16 +226,6 @@ class FilteredPathSimulationTest {
             pass(1);
         }
         assertTrue(retried, describe(hub));
-    }
-
-    @Test
-    void aPeerThatNeverAnswersDisguisedProbesIsStillRetried() {
-        cluster(true);
-        hub.ignoreDisguisedProbes();
-        install(Filter.WIREGUARD, hub, member);
-        pass(60);
-
-        assertReturnsToDirectPaths(330);
     }
 
     @Test

@@ -19,25 +19,17 @@ class HandshakeWatchTest {
     ///     probe is answered
     @ParameterizedTest
     @CsvSource({
-        "ppp, true, true",
-        "pnpp, true, true",
-        "pp, true, false",
-        "ppapp, true, false",
-        "pppa, true, false",
-        "nnn, true, false",
-        "ppp, false, false"
+        "ppp, true",
+        "pnpp, true",
+        "pp, false",
+        "ppapp, false",
+        "pppa, false",
+        "nnn, false"
     })
-    void onlyThreeTestsInARowShowAFilter(String tests, boolean answersDisguised, boolean filtered) {
+    void onlyThreeTestsInARowShowAFilter(String tests, boolean filtered) {
         PeerEndpoints member =
                 new PeerEndpoints(
-                        new NodeId(0, 1),
-                        true,
-                        List.of(TUNNEL),
-                        List.of(),
-                        null,
-                        List.of(),
-                        true,
-                        answersDisguised);
+                        new NodeId(0, 1), true, List.of(TUNNEL), List.of(), null, List.of(), true);
         Topology topology =
                 Topologies.of(new NodeId(0, 9), IpAddress.v4(9), List.of(), List.of(member));
         Peer peer = Topologies.peer(topology, member);

@@ -62,8 +62,7 @@ class PeerPathTest {
 
     private PeerEndpoints reach() {
         List<NodeId> named = hidden ? List.of(new NodeId(0, 9)) : List.of();
-        return new PeerEndpoints(
-                new NodeId(0, 1), alive, direct, List.of(), null, named, false, true);
+        return new PeerEndpoints(new NodeId(0, 1), alive, direct, List.of(), null, named, false);
     }
 
     /// Returns how many seconds pass until the endpoint is in use; -1 if it never is.

@@ -27,7 +27,7 @@ class PeerTest {
         List<IpAddress> trusted = List.of(LAN.address());
         peer.update(
                 topology,
-                new PeerEndpoints(id, true, List.of(LAN), trusted, null, List.of(), false, true),
+                new PeerEndpoints(id, true, List.of(LAN), trusted, null, List.of(), false),
                 ZERO,
                 ZERO);
 

@@ -45,8 +45,7 @@ class RelaySelectorTest {
 
         List<PeerEndpoints> members =
                 List.of(
-                        new PeerEndpoints(
-                                entry, true, List.of(), List.of(), null, List.of(), true, true),
+                        new PeerEndpoints(entry, true, List.of(), List.of(), null, List.of(), true),
                         Topologies.member(own, List.of(), List.of()),
                         Topologies.member(PEER, List.of(), List.of(entry)));
         RelayEndpoints endpoints = new RelayEndpoints();

@@ -73,13 +73,6 @@ final class SimulatedGossip {
 
     static PeerEndpoints suspected(PeerEndpoints it) {
         return new PeerEndpoints(
-                it.id(),
-                false,
-                it.direct(),
-                List.of(),
-                null,
-                it.relays(),
-                it.entryPoint(),
-                it.answersDisguisedProbes());
+                it.id(), false, it.direct(), List.of(), null, it.relays(), it.entryPoint());
     }
 }

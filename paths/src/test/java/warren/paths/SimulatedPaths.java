@@ -65,7 +65,6 @@ final class SimulatedPaths {
     private boolean gathering;
     private boolean entryPoint;
     private boolean listening;
-    private boolean answersDisguised = true;
     private boolean dropsEchoes;
     private boolean suspects = true;
     private SimulatedGossip gossip;
@@ -244,15 +243,7 @@ final class SimulatedPaths {
         Endpoint outside = behind == null || !behind.advertised() ? null : behind.outside();
         List<Endpoint> direct = outside == null ? List.of(own) : List.of(own, outside);
         PeerEndpoints now =
-                new PeerEndpoints(
-                        id,
-                        true,
-                        direct,
-                        List.of(),
-                        null,
-                        snapshot.relays(),
-                        entryPoint,
-                        answersDisguised);
+                new PeerEndpoints(id, true, direct, List.of(), null, snapshot.relays(), entryPoint);
         reach = reach.equals(now) ? reach : now;
     }
 
@@ -390,12 +381,6 @@ final class SimulatedPaths {
         return List.of(path.kind(), path.current(), state, peer.health().health());
     }
 
-    /// Makes it behave like a release from before disguised probes.
-    void ignoreDisguisedProbes() {
-        answersDisguised = false;
-        announce();
-    }
-
     /// Makes its firewall drop what the tunnel delivers to the host itself.
     void dropEchoes() {
         dropsEchoes = true;
@@ -459,9 +444,7 @@ final class SimulatedPaths {
 
     /// @param at where the probe arrived
     private void asked(SimulatedPaths by, long number, int length, Endpoint from, Endpoint at) {
-        if (DisguisedProbe.hasLength(length) && !answersDisguised) {
-            return;
-        }
+
         if (isRelay(at)) {
             if (!from.equals(forwarded.get(by.id)) && internet.dropsAtRelayPort(at, from)) {
                 return; // a new source must answer the relay's challenge, which does not arrive

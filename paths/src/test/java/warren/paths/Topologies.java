@@ -58,7 +58,7 @@ public final class Topologies {
     }
 
     public static PeerEndpoints member(NodeId id, List<Endpoint> direct, List<NodeId> relays) {
-        return new PeerEndpoints(id, true, direct, List.of(), null, relays, false, true);
+        return new PeerEndpoints(id, true, direct, List.of(), null, relays, false);
     }
 
     /// A peer that was added at time zero, and whose transitions are not recorded.

@@ -70,8 +70,7 @@ class VxlanCheckerTest implements EchoOutbox, PathFinder.Outbox {
                             List.of(address),
                             address,
                             List.of(),
-                            false,
-                            true);
+                            false);
             Peer peer = Topologies.peer(topology, endpoints);
             peer.update(topology, endpoints, ZERO, ZERO);
             peers.add(peer);

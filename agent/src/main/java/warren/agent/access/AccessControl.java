@@ -19,7 +19,6 @@ import warren.agent.names.ClientNames;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.RuntimeBackup;
 import warren.agent.store.StateDirectory;
-import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
@@ -73,7 +72,7 @@ public final class AccessControl {
                         (issuer, grant) ->
                                 listed.contains(Client.of(grant, overlay))
                                         && issuer.equals(map.owner(grant.address()))
-                                        && supportsGrants(map.member(issuer))
+                                        && map.member(issuer) != null
                                         && !here.contains(grant.address()));
         return Admissions.of(
                 map,
@@ -86,10 +85,6 @@ public final class AccessControl {
         Set<IpAddress> all = new HashSet<>(map.local().attachedAddresses());
         Stream.ofNullable(map.local().addresses().host()).forEach(all::add);
         return all;
-    }
-
-    static boolean supportsGrants(@Nullable Member member) {
-        return member != null && member.record().supports(Capability.ACCESS_RULES);
     }
 
     /// Cancels the held grants that a plan omits. They stay cancelled even if their address returns

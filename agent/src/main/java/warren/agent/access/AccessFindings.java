@@ -60,11 +60,7 @@ final class AccessFindings {
             Member issuer = map.member(wanted.getKey());
             if (!missing.isEmpty() && issuer != null && !map.presence(issuer.id()).hasVanished()) {
                 String refusal = refusal(missing, survey.targets());
-                found.add(
-                        unconfirmed(
-                                refusal,
-                                issuer.record().name(),
-                                AccessControl.supportsGrants(issuer)));
+                found.add(unconfirmed(refusal, issuer.record().name()));
             }
         }
         survey.nodeNames().forEach(it -> found.add(namesNode(it, survey.targets())));
@@ -104,13 +100,11 @@ final class AccessFindings {
     }
 
     /// @param node the node of the refused clients
-    static Diagnosis unconfirmed(String refusal, String node, boolean supportsGrants) {
-        Diagnosis problem = ProblemCode.RULE_INCOMPLETE.of(refusal + " on node " + node);
-        return supportsGrants
-                ? problem.because("the agent on " + node + " has not confirmed the address")
-                        .fix("check the agent on " + node, "warren status")
-                : problem.because("the version on " + node + " cannot confirm addresses")
-                        .fix("upgrade " + node);
+    static Diagnosis unconfirmed(String refusal, String node) {
+        return ProblemCode.RULE_INCOMPLETE
+                .of(refusal + " on node " + node)
+                .because("the agent on " + node + " has not confirmed the address")
+                .fix("check the agent on " + node, "warren status");
     }
 
     static Diagnosis namesNode(Client client, Map<Client, Set<String>> targets) {

@@ -125,7 +125,6 @@ public final class GrantExchange {
     private static List<Member> reachable(NetworkMap now, Set<NodeId> nodes) {
         return nodes.stream()
                 .flatMap(id -> Stream.ofNullable(now.member(id)))
-                .filter(AccessControl::supportsGrants)
                 .filter(it -> it.state().isListed() && it.state() != MemberState.DEAD)
                 .toList();
     }

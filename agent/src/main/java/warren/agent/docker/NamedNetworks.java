@@ -18,8 +18,8 @@ import warren.agent.member.NetworkReplica;
 import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
-import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
@@ -198,7 +198,7 @@ public final class NamedNetworks implements Feature {
                 networks,
                 gossip.view().listed().stream()
                         .map(Member::record)
-                        .filter(record -> !record.supports(Capability.NETWORKS))
+                        .filter(NodeRecord::isTooOld)
                         .map(record -> new NodeRef(record.name(), record.id().toString()))
                         .toList());
     }

@@ -32,7 +32,6 @@ import warren.cluster.join.JoinStep;
 import warren.cluster.join.JoinToken;
 import warren.cluster.join.Redemption;
 import warren.cluster.join.SecretLifetime;
-import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
@@ -211,9 +210,12 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         if (isNew && !gossip.pendingPeers().isEmpty()) {
             throw new IOException(MIGRATING);
         }
-        if (isNew && node.cluster().network().flat() && !record.supports(Capability.NETWORKS)) {
+        if (isNew && record.isTooOld()) {
             throw new IOException(
-                    "this cluster's address layout needs Warren 0.1.0 or later on the joining node");
+                    record.name()
+                            + " needs Warren "
+                            + NodeRecord.OLDEST_VERSION
+                            + " or later to join");
         }
         gossip.admit(wanted.newcomer(), wanted.tag());
         listener.installed(record.id(), source);

@@ -4,7 +4,6 @@ package warren.agent.key;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -12,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
 import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
-import warren.cluster.node.Capability;
-import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordBudget;
 import warren.cluster.store.PendingPeer;
@@ -38,15 +35,8 @@ final class RotationBlockers {
 
     /// Why the next key cannot be announced; null if it can.
     static @Nullable Diagnosis beforeAnnouncing(MembersView view, List<PendingPeer> pending) {
-        List<String> older = new ArrayList<>();
-        for (Member each : view.listed()) {
-            if (!each.isAbsentEphemeral() && !each.record().supports(Capability.KEY_ROTATION)) {
-                older.add(each.record().name());
-            }
-        }
-        pending.forEach(each -> older.add(each.name()));
-        if (!older.isEmpty()) {
-            return unsupported(older);
+        if (!pending.isEmpty()) {
+            return migrating(pending.stream().map(PendingPeer::name).toList());
         }
         return RecordBudget.fitsNextKey(view.own().content()) ? null : recordFull();
     }
@@ -72,12 +62,10 @@ final class RotationBlockers {
                 && Duration.between(contact.lastReceived(), now).abs().compareTo(ACTIVE) < 0;
     }
 
-    static Diagnosis unsupported(List<String> nodes) {
-        return OVERDUE.because(
-                        "the key-rotation capability is missing on " + NameList.of(nodes, NAMED))
+    static Diagnosis migrating(List<String> nodes) {
+        return OVERDUE.because("the migration still waits for " + NameList.of(nodes, NAMED))
                 .fix("upgrade Warren on " + NameList.of(nodes, NAMED))
-                .fix("if a node is gone, run `warren forget NODE`")
-                .fix("if a node's record is full, make room in that record");
+                .fix("if a node is gone, run `warren forget NODE`");
     }
 
     static Diagnosis recordFull() {

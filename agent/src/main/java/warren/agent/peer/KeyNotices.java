@@ -15,7 +15,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import warren.cluster.node.Capability;
 import warren.cluster.node.Identity;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -243,9 +242,7 @@ public final class KeyNotices {
     }
 
     private boolean needsNotice(Peer peer) {
-        return peer.endpoint != null
-                && peer.member.record().supports(Capability.KEY_ROTATION)
-                && !Objects.equals(confirmed.get(peer.member.id()), ownDigest);
+        return peer.endpoint != null && !Objects.equals(confirmed.get(peer.member.id()), ownDigest);
     }
 
     private byte[] seal(boolean request, Peer peer) {

@@ -7,7 +7,6 @@ import java.util.Map;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SharedSubnets;
-import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -44,16 +43,10 @@ final class MapTopology {
                             SharedSubnets.addresses(trusted, content),
                             map.vxlanSender(member.record()),
                             content.relays(),
-                            member.record().entryPoint() != null,
-                            answersDisguisedProbes(member)));
+                            member.record().entryPoint() != null));
         }
         ClusterId cluster = map.cluster().id();
         List<NodeId> relays = map.own().content().relays();
         return new Topology(cluster, overlay, map.own().id(), relays, trusted, underlay, members);
-    }
-
-    /// Disguised probes have no capability of their own. They came in the same release as `EXPIRY`.
-    private static boolean answersDisguisedProbes(Member member) {
-        return member.record().supports(Capability.EXPIRY);
     }
 }

@@ -23,8 +23,7 @@ public final class AccessSamples {
         return List.of(
                 AccessFindings.quarantined(
                         "job", new NamedAddress("web", IpAddress.parse("10.100.0.2")), "host-b"),
-                AccessFindings.unconfirmed(refusal, "host-b", true),
-                AccessFindings.unconfirmed(refusal, "host-b", false),
+                AccessFindings.unconfirmed(refusal, "host-b"),
                 AccessFindings.namesNode(node, targets));
     }
 }

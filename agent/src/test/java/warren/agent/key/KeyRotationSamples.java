@@ -10,7 +10,7 @@ public final class KeyRotationSamples {
 
     public static List<Diagnosis> all() {
         return List.of(
-                RotationBlockers.unsupported(List.of("host-b")),
+                RotationBlockers.migrating(List.of("host-b")),
                 RotationBlockers.recordFull(),
                 RotationBlockers.unconfirmed(List.of("host-b")));
     }

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,11 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
-import warren.agent.store.SavedNode;
 import warren.cluster.node.FastCurves;
-import warren.cluster.node.NodeContent;
-import warren.cluster.node.NodeRecord;
-import warren.control.NodeRequest;
 import warren.control.api.Routes;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -174,54 +169,6 @@ class KeyRotationAgentsTest {
             a.host().tunnel().count(c.host().tunnel().publicKey(), 100, 0);
             agents.pass(SECOND);
         }
-    }
-
-    private void replaceCWithAnOldRelease() throws IOException {
-        SavedNode old = c.saved();
-        c.powerOff();
-        NodeContent content = old.own().content();
-        a.daemon()
-                .running()
-                .components()
-                .gossip
-                .learn(
-                        NodeRecord.sign(
-                                content.withSequence(content.sequence() + 1),
-                                Set.of(),
-                                old.identity(),
-                                old.cluster().id()));
-        agents.pass(SECOND);
-    }
-
-    @Test
-    void clockThatWentBackRotatesTheKeyDespiteAMemberWithoutTheCapability() throws IOException {
-        replaceCWithAnOldRelease();
-        agents.pass(Duration.ofMinutes(1));
-        String before = a.key().publicKey();
-        a.host().setClock(-DAY);
-        a.restart();
-        agents.pass(Duration.ofMinutes(2));
-        assertNotEquals(before, a.key().publicKey());
-    }
-
-    @Test
-    void waitsForAMemberWithoutTheCapabilityUntilItIsForgotten() throws IOException {
-        replaceCWithAnOldRelease();
-        String before = a.daemon().call(Routes.ROTATE_KEY).publicKey();
-        a.restart();
-        agents.pass(Duration.ofMinutes(3));
-        assertEquals(before, a.key().publicKey());
-        assertTrue(a.key().waiting().contains("capability is missing on c;"), a.key().waiting());
-
-        a.host().setClock(30 * DAY);
-        assertFalse(isOverdue());
-        a.host().setClock(32 * DAY);
-        assertTrue(isOverdue());
-
-        a.daemon().call(Routes.FORGET, new NodeRequest("c"));
-        agents.pass(SECOND);
-        assertNotEquals(before, a.key().publicKey());
-        assertFalse(isOverdue());
     }
 
     private boolean isOverdue() {

@@ -95,7 +95,8 @@ public final class ExtremeProbes {
     public void sendKeyNotice(boolean request, NodeContent content) {
         PublicKey next = values.pick(victim.content().wireguardKey(), new PublicKey(new byte[32]));
         NodeRecord record =
-                NodeRecord.signWithNextKey(content, next, node.identity(), node.cluster().id());
+                NodeRecord.signWithOptionalFields(
+                        content, next, null, null, node.identity(), node.cluster().id());
         socket.send(tunnel, notice(request, record, victim));
     }
 

@@ -104,8 +104,7 @@ class KeyChangeTest {
                                     List.of(),
                                     vxlan,
                                     peer.paths.snapshot().relays(),
-                                    false,
-                                    true));
+                                    false));
                     states.add(state(peer));
                 }
             }

@@ -121,7 +121,9 @@ class KeyRotationSimulationTest {
                             1,
                             List.of(),
                             List.of());
-            own = NodeRecord.signWithNextKey(content, keys.next(), identity, TestNodes.CLUSTER);
+            own =
+                    NodeRecord.signWithOptionalFields(
+                            content, keys.next(), null, null, identity, TestNodes.CLUSTER);
             savedMembers = Map.copyOf(members);
             changed = true;
         }

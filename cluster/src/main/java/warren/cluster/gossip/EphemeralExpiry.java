@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
-import warren.cluster.node.Capability;
 import warren.cluster.node.MemberState;
 
 /// Forgets ephemeral nodes that have been dead for their timeout. `docs/adr/0032` has the reasons
@@ -134,7 +133,7 @@ final class EphemeralExpiry {
         ticking = false;
         countdowns.keySet().removeIf(entry -> !needsCountdown(entry));
         if (!mayBeCutOff()) {
-            int testers = possibleTesters();
+            int testers = roster.present();
             countdowns.forEach((entry, countdown) -> advance(entry, countdown, testers, nowNanos));
         }
         schedule(nowNanos);
@@ -161,15 +160,6 @@ final class EphemeralExpiry {
         } else if (countdown.isTestDue(entry.isDisputed()) && random.nextInt(testers) < TESTERS) {
             detector.ping(entry);
         }
-    }
-
-    /// The number of present nodes, this one included, whose release tests tunnels.
-    private int possibleTesters() {
-        int testers = 1;
-        for (MemberEntry entry : roster.presentPeers()) {
-            testers += entry.record.supports(Capability.EXPIRY) ? 1 : 0;
-        }
-        return testers;
     }
 
     /// Whether no peer is alive although some peer is permanent. If all peers are ephemeral, their

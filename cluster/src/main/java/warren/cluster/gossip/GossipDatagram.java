@@ -4,7 +4,6 @@ package warren.cluster.gossip;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.MemberState;
@@ -41,8 +40,8 @@ sealed interface GossipDatagram {
 
     record Updates(List<GossipUpdate> updates) implements GossipDatagram {}
 
-    /// @param names the hash of all names; null from a node whose release has no name support
-    record SyncRoot(long root, @Nullable Long names) implements GossipDatagram {}
+    /// @param names the hash of all names
+    record SyncRoot(long root, long names) implements GossipDatagram {}
 
     @SuppressWarnings("ArrayRecordComponent") // compared bucket by bucket, never as a record
     record SyncBuckets(int[] buckets) implements GossipDatagram {}
@@ -165,8 +164,7 @@ sealed interface GossipDatagram {
     }
 
     private static GossipDatagram syncRoot(WireReader in) {
-        long root = in.u64();
-        return new SyncRoot(root, in.remaining() > 0 ? in.u64() : null);
+        return new SyncRoot(in.u64(), in.u64());
     }
 
     private static List<PageId> pages(WireReader in) {

@@ -153,7 +153,7 @@ final class GossipReceiver {
             }
             case GossipDatagram.Updates(List<GossipUpdate> received) ->
                     updates.apply(from, received, nowNanos);
-            case GossipDatagram.SyncRoot(long root, Long nameRoot) -> {
+            case GossipDatagram.SyncRoot(long root, long nameRoot) -> {
                 antiEntropy.onRoot(from, root, nowNanos);
                 names.onRoot(from, nameRoot, nowNanos);
             }

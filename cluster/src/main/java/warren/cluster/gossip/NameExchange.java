@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.GossipDatagram.PageId;
 import warren.cluster.gossip.GossipUpdate.PageNumber;
 import warren.cluster.node.BoundedMap;
-import warren.cluster.node.Capability;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
@@ -116,9 +115,8 @@ final class NameExchange {
         catchUp.heard(from, nowNanos);
     }
 
-    /// @param root null from a node whose release has no name support
-    void onRoot(MemberEntry from, @Nullable Long root, long nowNanos) {
-        if (root != null && root != tree.nameRoot()) {
+    void onRoot(MemberEntry from, long root, long nowNanos) {
+        if (root != tree.nameRoot()) {
             WireWriter body = GossipDatagram.digest(tree.nameBuckets());
             context.sender().sendSync(from, GossipLayout.NAME_BUCKETS, body, nowNanos);
         }
@@ -304,13 +302,8 @@ final class NameExchange {
         if (owner.recordSent != Rumours.IDLE) { // a new record may claim the names' addresses
             updates.add(GossipUpdate.node(owner));
         }
-        if (to.record.supports(Capability.NAME_PUSH)) {
-            changed.forEach(page -> updates.add(GossipUpdate.page(page)));
-            context.sender().push(to, GossipLayout.NAME_PUSH, updates, nowNanos);
-        } else { // an older node passes on only pages that it asked for
-            updates.add(GossipUpdate.offer(owner));
-            context.sender().push(to, GossipLayout.GOSSIP, updates, nowNanos);
-        }
+        changed.forEach(page -> updates.add(GossipUpdate.page(page)));
+        context.sender().push(to, GossipLayout.NAME_PUSH, updates, nowNanos);
     }
 
     private void spread(MemberEntry entry, List<NamePage> changed, long nowNanos) {

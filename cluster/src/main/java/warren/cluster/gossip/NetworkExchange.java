@@ -14,13 +14,12 @@ import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
-import warren.cluster.node.Capability;
 import warren.cluster.node.LabelledHash;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.net.limit.CounterCeiling;
 
-/// Replicates the [NetworkTable] among nodes with [Capability#NETWORKS]. Changes are flooded over
+/// Replicates the [NetworkTable] . Changes are flooded over
 /// the ring, and digests repair losses. A node with an empty table starts no exchange, except to
 /// [#catchUp]. Confined to the gossip loop.
 ///
@@ -104,9 +103,8 @@ final class NetworkExchange {
     /// Sends our digest to a peer once for each new record of that peer, so that the peer catches
     /// up as soon as it joins or restarts.
     void heard(MemberEntry from, long nowNanos) {
-        if (!table.isEmpty()
-                && isCapable(from)
-                && from.link().networksComparedAt != from.record.sequence()) {
+        if (!table.isEmpty() && from.link().networksComparedAt != from.record.sequence()) {
+
             from.link().networksComparedAt = from.record.sequence();
             sendDigest(from, false, nowNanos);
         }
@@ -114,7 +112,7 @@ final class NetworkExchange {
 
     /// Asks peers for their digests until [#isCurrent].
     void catchUp(long pause, long nowNanos) {
-        if (context.roster().all().stream().noneMatch(it -> it.state.isListed() && isCapable(it))) {
+        if (context.roster().all().stream().noneMatch(it -> it.state.isListed())) {
             confirmed.set(0, GossipLayout.NETWORK_BUCKETS);
         }
         if (isCurrent()) {
@@ -178,24 +176,9 @@ final class NetworkExchange {
                         });
     }
 
-    /// The peers to send changes to: the ring peers, with each peer that lacks
-    /// [Capability#NETWORKS] replaced by a random node that has the capability.
+    /// The peers to send changes to.
     private Set<MemberEntry> neighbours() {
-        Roster roster = context.roster();
-        Set<MemberEntry> peers = new LinkedHashSet<>(roster.ring());
-        if (peers.removeIf(peer -> !isCapable(peer))) {
-            List<MemberEntry> others =
-                    roster.all().stream()
-                            .filter(
-                                    peer ->
-                                            peer.isPresent()
-                                                    && isCapable(peer)
-                                                    && !peers.contains(peer))
-                            .toList();
-            peers.addAll(
-                    Roster.sample(
-                            roster.ring().size() - peers.size(), others, null, context.random()));
-        }
+        Set<MemberEntry> peers = new LinkedHashSet<>(context.roster().ring());
         // InitialSync decides which side starts the handshake with a peer that has not been heard.
         peers.removeIf(peer -> peer.isNew && peer.link().newest == 0);
         return peers;
@@ -230,9 +213,5 @@ final class NetworkExchange {
 
     private static int bucket(NetworkEntry entry) {
         return entry.key().chars().sum() % GossipLayout.NETWORK_BUCKETS;
-    }
-
-    private static boolean isCapable(MemberEntry peer) {
-        return peer.record.supports(Capability.NETWORKS);
     }
 }

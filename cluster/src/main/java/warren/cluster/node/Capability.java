@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /// An optional protocol feature that a node advertises in its record. Bit numbers are part of the
-/// protocol: append only.
+/// protocol: append only. Every supported release has bits 0 to 5, but 0.3.0 still looks for them.
 public enum Capability {
     /// Accepts pushed name pages and forwards them.
     NAME_PUSH(0),

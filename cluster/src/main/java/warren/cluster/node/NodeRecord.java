@@ -21,6 +21,9 @@ public final class NodeRecord implements ParsedRecord {
     /// The longest record: with its headers it fits the 1100 bytes of a gossip datagram.
     public static final int MAX_LENGTH = 1032;
 
+    /// The oldest release that shares a cluster with this one; see [#isTooOld].
+    public static final String OLDEST_VERSION = "0.3.0";
+
     private static final byte[] SIGNED = "warren node record 1\0".getBytes(US_ASCII);
 
     private final byte[] bytes;
@@ -73,25 +76,6 @@ public final class NodeRecord implements ParsedRecord {
             ClusterId cluster) {
         return sign(
                 content, capabilities, ReleaseVersion.CURRENT, null, null, null, identity, cluster);
-    }
-
-    /// Like [#signWithEntryPoint], for a node that is not an entry point.
-    public static NodeRecord signWithNextKey(
-            NodeContent content,
-            @Nullable PublicKey nextKey,
-            Identity identity,
-            ClusterId cluster) {
-        return signWithEntryPoint(content, nextKey, null, identity, cluster);
-    }
-
-    /// Like [#signWithOptionalFields], for a permanent node.
-    public static NodeRecord signWithEntryPoint(
-            NodeContent content,
-            @Nullable PublicKey nextKey,
-            @Nullable WebSocketUrl entryPoint,
-            Identity identity,
-            ClusterId cluster) {
-        return signWithOptionalFields(content, nextKey, entryPoint, null, identity, cluster);
     }
 
     /// Signs `content` together with the node's next WireGuard key, its entry point URL and its
@@ -207,7 +191,15 @@ public final class NodeRecord implements ParsedRecord {
         return capabilities.contains(capability);
     }
 
-    /// The node's release. Null before 0.1.0, or if the record had no room for it.
+    /// Whether the node's release is too old to share a cluster with this one. A nearly full record
+    /// never counts, because its node may have left out its capabilities.
+    public boolean isTooOld() {
+        return capabilities.isEmpty()
+                ? bytes.length + RecordBudget.RESERVED_LENGTH <= MAX_LENGTH
+                : !supports(Capability.CONNECTION_TESTS);
+    }
+
+    /// The node's release. Null if the record had no room for it, or the node is too old.
     public @Nullable String version() {
         return version;
     }

@@ -19,7 +19,7 @@ public final class RecordBudget {
                     + " or shorter names with `warren endpoint --set`";
 
     /// The room that is reserved for the version, the capabilities and an ephemeral node's timeout.
-    private static final int RESERVED_LENGTH =
+    static final int RESERVED_LENGTH =
             NodeRecordCodec.releaseFields(EnumSet.allOf(Capability.class), ReleaseVersion.CURRENT)
                             .length
                     + NodeRecordCodec.FORGET_AFTER_LENGTH;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The release version in a node record. It is for display only; features depend on [Capability].
+/// The release version in a node record. It is for display only; see [NodeRecord#isTooOld].
 final class ReleaseVersion {
     private static final Pattern VALID = Pattern.compile("[0-9A-Za-z.+~_-]{1,32}");
 

@@ -4,17 +4,14 @@ package warren.cluster.gossip;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinPipe;
 import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinStep;
-import warren.cluster.node.Capability;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Identity;
@@ -83,7 +80,6 @@ public final class MemoryNode {
     private List<KnownNode> disk = List.of();
 
     private List<NamePage> savedNames = List.of();
-    private Set<Capability> capabilities = EnumSet.allOf(Capability.class);
 
     private List<Epoch> epochs;
     private List<Eviction> evictions = List.of();
@@ -213,13 +209,6 @@ public final class MemoryNode {
         crash();
         powered = false;
         tunnel.lose();
-    }
-
-    /// Publishes a record with only these capabilities.
-    void advertise(Set<Capability> supported) {
-        capabilities = supported;
-        publishAbove(0);
-        settle();
     }
 
     /// Forgets the sequence numbers it has used, like a disk restored from a backup.
@@ -457,10 +446,8 @@ public final class MemoryNode {
     }
 
     private NodeRecord sign(NodeContent content) {
-        return forgetAfter == null
-                ? NodeRecord.sign(content, capabilities, identity, Nodes.CLUSTER)
-                : NodeRecord.signWithOptionalFields(
-                        content, null, null, forgetAfter, identity, Nodes.CLUSTER);
+        return NodeRecord.signWithOptionalFields(
+                content, null, null, forgetAfter, identity, Nodes.CLUSTER);
     }
 
     private List<Integer> tags() {

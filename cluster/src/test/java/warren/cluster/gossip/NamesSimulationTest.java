@@ -230,18 +230,6 @@ final class NamesSimulationTest {
     }
 
     @Test
-    void nodesWithoutTheCapabilityGetAnOfferInstead() {
-        MemoryCluster cluster = formed(5, SEED);
-        cluster.nodes().stream().skip(1).forEach(node -> node.advertise(Set.of()));
-        cluster.run(5 * SECOND);
-        MemoryNode node = cluster.nodes().getFirst();
-        node.name(List.of("web"));
-        cluster.run(3 * HOP);
-        assertTrue(allKnow(cluster, node, List.of("web")), cluster::explain);
-        assertEquals(0, cluster.sentBytes(GossipLayout.NAME_PUSH));
-    }
-
-    @Test
     void overflowKeepsTheFirstNamesAndIsStable() {
         MemoryCluster cluster = formed(2, SEED);
         MemoryNode node = cluster.nodes().getFirst();

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,7 +17,6 @@ import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Tombstone;
 import warren.cluster.network.NetworkTable;
-import warren.cluster.node.Capability;
 import warren.cluster.node.FastCurves;
 
 /// Replication of the network table in simulated clusters.
@@ -110,29 +108,6 @@ final class NetworksSimulationTest {
                 cluster.runUntilTrue(20 * SECOND, behind::areNetworksCurrent) >= 0,
                 cluster::explain);
         assertEquals(List.of(BACK), behind.networks().entries());
-    }
-
-    @Test
-    void changeIsFloodedOnlyToCapableNodes() {
-        MemoryCluster cluster = cluster(50, SEED);
-        List<MemoryNode> capable = cluster.nodes().subList(0, 4);
-        List<MemoryNode> old = cluster.nodes().subList(4, 50);
-        old.forEach(node -> node.advertise(Set.of()));
-        cluster.run(30 * SECOND);
-        capable.getFirst().gossip().publishNetwork(BACK, cluster.now());
-        cluster.run(SECOND / 5);
-        assertTrue(allHave(capable, List.of(BACK)), cluster::explain);
-        cluster.run(30 * SECOND);
-        assertTrue(allHave(old, List.of()), cluster::explain);
-
-        // If no capable node is its ring neighbour, an upgraded node waits for a periodic
-        // comparison. Every 10 s, each of the four picks one of four peers, so all miss it with a
-        // probability of 0.32. Three minutes leave one chance in a billion.
-        old.getFirst().advertise(Set.of(Capability.NETWORKS));
-        assertTrue(
-                cluster.runUntilTrue(180 * SECOND, () -> allHave(old.subList(0, 1), List.of(BACK)))
-                        >= 0,
-                cluster::explain);
     }
 
     @Test

@@ -4,7 +4,6 @@ package warren.cluster.gossip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.node.FastCurves;
@@ -62,8 +61,7 @@ final class UnreadableTest {
     }
 
     @Test
-    void rotationsAndEvictionsInAMixedClusterAreNotReported() {
-        receiver.advertise(Set.of());
+    void rotationsAndEvictionsAreNotReported() {
         sender.rotate();
         receiver.rotate();
         sender.name(List.of("web"));

@@ -66,6 +66,7 @@ final class WireSamplesTest {
             String release, @Nullable String version, boolean capable) throws IOException {
         NodeRecord record = (NodeRecord) NodeRecord.parse(first(release, "record").bytes());
         assertEquals(version, record.version());
+        assertEquals(!release.equals("82335dca"), record.isTooOld());
         assertEquals(capable, record.supports(Capability.NAME_PUSH));
         assertEquals(capable, record.supports(Capability.NETWORKS));
     }

@@ -71,8 +71,8 @@ public final class AbsentMembers {
                 content = content.withRelays(relays);
             }
             records.add(
-                    NodeRecord.signWithEntryPoint(
-                            content, null, url, Identity.generate(random), cluster));
+                    NodeRecord.signWithOptionalFields(
+                            content, null, url, null, Identity.generate(random), cluster));
         }
         return records;
     }

@@ -27,7 +27,7 @@ final class EntryPointFormatTest {
 
     private NodeRecord sign(List<HostPort> endpoints) {
         var content = new NodeContent(1, 1, "a", KEY, endpoints, 51821, List.of(), List.of(1));
-        return NodeRecord.signWithEntryPoint(content, KEY, LONGEST, identity, cluster);
+        return NodeRecord.signWithOptionalFields(content, KEY, LONGEST, null, identity, cluster);
     }
 
     @Test

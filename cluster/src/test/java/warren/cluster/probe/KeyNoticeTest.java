@@ -20,9 +20,11 @@ class KeyNoticeTest {
     private static final Identity A = Nodes.identity(1);
     private static final Identity B = Nodes.identity(2);
     private static final NodeRecord RECORD =
-            NodeRecord.signWithNextKey(
+            NodeRecord.signWithOptionalFields(
                     Nodes.record(A, "secret-name", 1).content(),
                     B.agreementKey(),
+                    null,
+                    null,
                     A,
                     Nodes.CLUSTER);
     private static final byte[] KEY = KeyNotice.pairKey(B, RECORD);

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.map.NetworkMap;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.gossip.Unreadable;
@@ -17,6 +18,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.VersionCount;
 import warren.control.api.Diagnosis;
+import warren.control.text.ShellText;
 
 /// Describes the releases in a cluster, and input that this release cannot read.
 public final class VersionReport {
@@ -44,6 +46,10 @@ public final class VersionReport {
 
     public static List<Diagnosis> problems(List<Unreadable> inputs, NetworkMap map) {
         List<Diagnosis> problems = new ArrayList<>();
+        map.peers().stream()
+                .filter(it -> it.state().isListed() && it.record().isTooOld())
+                .limit(MAX_LISTED)
+                .forEach(it -> problems.add(tooOld(it.record().name(), it.record().version())));
         inputs.stream().limit(MAX_LISTED).forEach(input -> problems.add(describe(input, map)));
         if (inputs.size() > MAX_LISTED) {
             problems.add(
@@ -52,6 +58,23 @@ public final class VersionReport {
                             "list all of it with `warren peers`"));
         }
         return problems;
+    }
+
+    /// @param version null if the node does not report it
+    static Diagnosis tooOld(String node, @Nullable String version) {
+        return ProblemCode.VERSION_MISMATCH
+                .of(
+                        node
+                                + " runs "
+                                + (version == null
+                                        ? "an old build of Warren"
+                                        : "Warren " + version))
+                .because(
+                        "this node needs " + NodeRecord.OLDEST_VERSION + " or later on all members")
+                .fix("upgrade Warren on " + node + ", and reboot that host")
+                .fix(
+                        "if " + node + " is permanently gone, forget it",
+                        "warren forget " + ShellText.quote(node));
     }
 
     static Diagnosis describe(Unreadable input, NetworkMap map) {

@@ -12,10 +12,7 @@ import warren.agent.diagnostics.status.PathFaults;
 import warren.agent.diagnostics.status.PeerEvidence;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
-import warren.control.Explanation;
-import warren.control.Step;
 import warren.control.api.Diagnosis;
-import warren.control.api.WhyDetail;
 
 /// What the nodes at both ends report about a path, whatever the port. Pure.
 ///
@@ -49,19 +46,6 @@ record PathInspection(
                     ProblemCode.NO_ENTRY_POINT,
                     ProblemCode.NO_UNDERLAY_ROUTE,
                     ProblemCode.SECRET_OUTDATED);
-
-    /// The problems that an older agent infers from replies that do not arrive in time.
-    private static final Set<ProblemCode> FROM_TIMEOUTS =
-            Set.of(
-                    ProblemCode.CONTAINER_UNREACHABLE,
-                    ProblemCode.FIREWALL_DROPS_GOSSIP,
-                    ProblemCode.MTU_BLACK_HOLE,
-                    ProblemCode.NO_RELAY,
-                    ProblemCode.PEER_AGENT_DOWN,
-                    ProblemCode.PEER_UNREACHABLE,
-                    ProblemCode.TUNNEL_FILTERED,
-                    ProblemCode.UDP_BLOCKED,
-                    ProblemCode.VXLAN_BLOCKED);
 
     /// The state of a path that does not leave this node.
     ///
@@ -127,30 +111,6 @@ record PathInspection(
                 checks);
     }
 
-    /// The state of a path as an older agent at its source explains it. The oldest release sends no
-    /// problem codes.
-    static PathInspection fromOlder(String node, WhyDetail detail) {
-        WhyReport report = WhyReport.of(detail).foundBy(node);
-        Explanation explanation = detail.explanation();
-        List<Diagnosis> faults =
-                explanation.good() || !report.causes().isEmpty()
-                        ? report.causes()
-                        : List.of(
-                                codeOf(explanation)
-                                        .of(node + " reports a fault on the path")
-                                        .because(explanation.verdict()));
-        return new PathInspection(
-                null, true, null, faults, report.others(), report.unrelated(), checksOf(report));
-    }
-
-    /// Classifies a report without problem codes by the text that the oldest release uses.
-    private static ProblemCode codeOf(Explanation explanation) {
-        List<Step> bad = explanation.steps().stream().filter(Step::isBad).toList();
-        return bad.size() == 1 && bad.getFirst().text().startsWith("small packets pass")
-                ? ProblemCode.MTU_BLACK_HOLE
-                : ProblemCode.CONTAINER_UNREACHABLE;
-    }
-
     /// The state of a path whose source is on a node that does not answer.
     ///
     /// @param toNode explains why that node does not answer
@@ -189,36 +149,6 @@ record PathInspection(
     PathInspection withFault(@Nullable Diagnosis fault) {
         List<Diagnosis> all = Stream.concat(faults.stream(), Stream.ofNullable(fault)).toList();
         return new PathInspection(silence, connected, unasked, all, others, unrelated, checks);
-    }
-
-    boolean blamesTimeouts() {
-        return hasFailedTunnel() || faults.stream().anyMatch(PathInspection::isFromTimeout);
-    }
-
-    /// An older agent then names any problem that could explain the failure, even a firewall that
-    /// drops only a few packets.
-    private boolean hasFailedTunnel() {
-        return checks.stream().anyMatch(it -> it.isBad() && it.about().equals("tunnel"));
-    }
-
-    /// Removes what an older agent has inferred from timeouts.
-    ///
-    /// @param untested null if a test with longer timeouts has passed
-    PathInspection withoutTimeouts(@Nullable Diagnosis untested) {
-        return new PathInspection(
-                silence,
-                connected,
-                untested,
-                hasFailedTunnel()
-                        ? List.of()
-                        : faults.stream().filter(it -> !isFromTimeout(it)).toList(),
-                others.stream().filter(it -> !isFromTimeout(it)).toList(),
-                unrelated,
-                checks.stream().filter(it -> !it.isBad()).toList());
-    }
-
-    private static boolean isFromTimeout(Diagnosis problem) {
-        return FROM_TIMEOUTS.stream().anyMatch(code -> code.matches(problem));
     }
 
     /// The likeliest fault with one of these codes, or with any code if none is given.

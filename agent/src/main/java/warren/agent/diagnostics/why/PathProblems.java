@@ -315,13 +315,6 @@ public final class PathProblems {
                         .fix(checkAgent(to));
     }
 
-    static Diagnosis tooSlowForOlder(String node) {
-        return ProblemCode.CONTAINER_UNREACHABLE
-                .of("the tests of " + node + " have timed out, but the path may only be slow")
-                .because("both nodes run an older version, whose timeouts are fixed")
-                .fix("upgrade Warren on " + node + ", and try again");
-    }
-
     static Diagnosis ruleUnknown(Target to) {
         return uninspected(to)
                 .because(to.name() + " has an access rule, which may refuse the connection");

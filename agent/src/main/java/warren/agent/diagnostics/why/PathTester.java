@@ -49,7 +49,7 @@ public record PathTester(
     private static final Duration LONG_TIMEOUT = Duration.ofMillis(3200);
 
     /// A second ping or TCP connection through a silent tunnel times out this long after the start
-    /// of the test at the latest, because the commands of version 0.2.0 give up after 20 s.
+    /// of the test at the latest, which limits the user's wait.
     private static final Duration SILENT_TUNNEL_LIMIT = Duration.ofSeconds(18);
 
     /// Far longer than the timeouts of the tests, which normally end a wait.

@@ -11,7 +11,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.control.MalformedJsonException;
 import warren.control.MemberQuestion;
@@ -130,11 +129,7 @@ public record Placements(
     private Map<Target, Placement> askAll(String name) {
         Map<Target, Placement> found = new LinkedHashMap<>();
         found.put(targets.node(null), handle(name));
-        List<Member> asked =
-                client.connected().stream()
-                        .filter(it -> it.record().supports(Capability.CONNECTION_TESTS))
-                        .limit(MAX_ASKED)
-                        .toList();
+        List<Member> asked = client.connected().stream().limit(MAX_ASKED).toList();
         var request = MemberQuestion.about(MemberQuestion.Ask.PLACEMENT, "", name);
         for (var response : client.requestAll(asked, request, DiagnosticClient.REQUEST_TIMEOUT)) {
             try {

@@ -2,7 +2,6 @@
 package warren.agent.diagnostics.why;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
@@ -10,9 +9,7 @@ import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Steps;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
-import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
-import warren.control.ContainerRule;
 import warren.control.MemberQuestion;
 import warren.control.Message;
 import warren.control.Step;
@@ -77,14 +74,11 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
 
     State check(Connection connection) {
         boolean hasRule = hasRule(connection);
-        Member node = connection.to().node();
-        if (connection.isolation() != null
-                || (!hasRule && !connection.hasPort())
-                || (node != null && !node.record().supports(Capability.ACCESS_RULES))) {
+        if (connection.isolation() != null || (!hasRule && !connection.hasPort())) {
             return State.unchecked(hasRule);
         }
 
-        PortDetail detail = ask(connection, connection.ports());
+        PortDetail detail = ask(connection);
         if (detail == null) {
             Target to = connection.to();
             return new State(
@@ -97,12 +91,6 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                     hasRule ? PathProblems.ruleUnknown(to) : PathProblems.uninspected(to));
         }
         CheckResult rule = Steps.decode(detail.rule(), ProblemCode.ACCESS_DENIED);
-        if (node != null
-                && !node.record().supports(Capability.CONNECTION_TESTS)
-                && !connection.hasPort()
-                && rule.state() == Step.State.GOOD) {
-            return checkOlder(connection, node, rule);
-        }
         Integer port = detail.admittedPort();
         return new State(
                 hasRule || rule.isBad() ? rule : null,
@@ -114,57 +102,25 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                 null);
     }
 
-    /// Asks an older node what its rule admits, which a current node says in its first response.
-    private State checkOlder(Connection connection, Member node, CheckResult rule) {
-        boolean admitsPing = admits(connection, Ports.PING);
-        String text = admitsPing ? null : ruleText(connection, node);
-        Integer port =
-                text == null ? null : OlderRule.admittedPort(text, it -> admits(connection, it));
-        return new State(rule, admitsPing, port, null, null, null, null);
-    }
-
-    private boolean admits(Connection connection, Ports ports) {
-        PortDetail detail = ask(connection, ports);
-        return detail != null
-                && Steps.decode(detail.rule(), ProblemCode.ACCESS_DENIED).state()
-                        == Step.State.GOOD;
-    }
-
-    private @Nullable String ruleText(Connection connection, Member node) {
-        String address = String.valueOf(targets.map().get().ipv4(connection.address()));
-        try {
-            byte[] response =
-                    request(node, MemberQuestion.about(MemberQuestion.Ask.RULES, "", address));
-            List<ContainerRule> rules =
-                    response == null ? List.of() : Message.readList(ContainerRule.class, response);
-            return rules.isEmpty() ? null : rules.getFirst().allow();
-        } catch (IOException _) {
-            return null; // a malformed response counts as no response
-        }
-    }
-
-    private @Nullable PortDetail ask(Connection connection, Ports ports) {
+    private @Nullable PortDetail ask(Connection connection) {
         Target from = connection.from();
 
         String sender = Objects.toString(from.workload(), targets.nodeId(from).toString());
-        String destination = connection.address() + " " + ports;
+        String destination = connection.address() + " " + connection.ports();
         Member node = connection.to().node();
         try {
             if (node == null) {
                 return local.handle(sender, destination);
             }
             byte[] response =
-                    request(
+                    client.requestAllowingForLoad(
                             node,
-                            MemberQuestion.about(MemberQuestion.Ask.ACCESS, sender, destination));
+                            MemberQuestion.about(MemberQuestion.Ask.ACCESS, sender, destination),
+                            DiagnosticClient.REQUEST_TIMEOUT,
+                            /* hasAnswered= */ false);
             return response == null ? null : Message.read(PortDetail.class, response);
         } catch (IOException _) {
             return null; // a malformed response counts as no response
         }
-    }
-
-    private byte @Nullable [] request(Member node, MemberQuestion question) {
-        return client.requestAllowingForLoad(
-                node, question, DiagnosticClient.REQUEST_TIMEOUT, /* hasAnswered= */ false);
     }
 }

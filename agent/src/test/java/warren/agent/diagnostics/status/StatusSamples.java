@@ -92,6 +92,7 @@ public final class StatusSamples {
                 TrustMismatches.unusedAddress(IpAddress.parse("10.0.0.1")),
                 TrustMismatches.overlayTrusted(IpAddress.parse("10.100.0.1")),
                 TrustMismatches.blocked("host-b"),
+                VersionReport.tooOld("host-b", "0.2.0"),
                 VersionReport.unreadable("gossip datagrams", "host-b", "host-b"));
     }
 

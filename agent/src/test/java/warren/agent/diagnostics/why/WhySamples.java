@@ -95,7 +95,6 @@ public final class WhySamples {
                 PathProblems.ruleUnknown(db),
                 PathProblems.gatewayUnanswered(connection, true),
                 PathProblems.gatewayUnanswered(connection, false),
-                PathProblems.tooSlowForOlder("host-a"),
                 PathProblems.unexplained(connection),
                 PathProblems.unresolved(web, "db", "port unreachable"),
                 PathProblems.noStableAddress(web, "db"),
