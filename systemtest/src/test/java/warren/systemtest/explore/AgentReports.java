@@ -18,7 +18,6 @@ record AgentReports(Testbed testbed) implements Reports {
                 || (status.problems().isEmpty() && status.state() == Status.State.JOINED)) {
             return status.findings();
         }
-        // Release 3e15212 has no problem codes.
         return List.of(
                 new Finding("no-code", status.state() + " " + status.problems(), "", null, null));
     }

@@ -34,9 +34,7 @@ record Blame(World world) {
         }
         Node node = world.node(host);
         Optional<Node> peer = firstPeerIn(finding, host);
-        if (world.isOlder(host)) {
-            return true; // a quotation from an earlier release
-        }
+
         if (SILENCE.contains(finding.code())
                 && peer.isPresent()
                 && world.agentRuns(peer.get().name())
@@ -53,8 +51,6 @@ record Blame(World world) {
                     case "no-relay" -> !node.isPublic();
                     case "udp-blocked" ->
                             !node.usesUdp() || peer.filter(it -> !it.usesUdp()).isPresent();
-                    // An older agent answers probes although its tunnel is frozen or has no port.
-                    case "tunnel-filtered" -> peer.filter(this::isOlderWithoutTunnel).isPresent();
                     case "websocket-unreachable" ->
                             world.nodes().stream()
                                     .anyMatch(it -> it.isEntryPoint() && isCutOff(host, it.name()));
@@ -65,19 +61,12 @@ record Blame(World world) {
                 };
     }
 
-    private boolean isOlderWithoutTunnel(Node node) {
-        return world.isOlder(node.name())
-                && world.has(node.name(), FaultKind.TAKE_TUNNEL_PORT, FaultKind.FREEZE_TUNNEL);
-    }
-
     /// Whether a finding is true although no fault is active.
     boolean holdsWithoutFault(String host, Finding finding) {
         return recallsFreeze(host, finding)
                 || (finding.code().equals("websocket-failed")
                         && world.node(host).isEntryPoint()
-                        && world.node(host).setting("relay").equals("off"))
-                || (finding.code().equals("rule-incomplete")
-                        && listsClientOn(host, it -> !it.release().hasExtensions()));
+                        && world.node(host).setting("relay").equals("off"));
     }
 
     /// Whether an access rule on the host lists a client on such a node. Only that node's agent can
@@ -136,14 +125,10 @@ record Blame(World world) {
                 || world.faults().stream().anyMatch(it -> describes(host, finding, it))) {
             return Optional.empty();
         }
-        if (world.isOlder(host) && !holdsWithoutFault(host, finding)) {
-            return Optional.of(Exemption.OLDER_REPORTS).filter(_ -> !world.isFaultless());
-        }
         return switch (finding.code()) {
             case "process-frozen" -> Optional.of(Exemption.FROZEN_ADVISORY);
             case "rule-incomplete" -> Optional.of(Exemption.CLIENT_UNCONFIRMED);
             case "websocket-failed" -> Optional.of(Exemption.ENTRY_WITHOUT_RELAY);
-            case "tunnel-filtered" -> Optional.of(Exemption.OLDER_TUNNEL);
             default -> Optional.empty();
         };
     }

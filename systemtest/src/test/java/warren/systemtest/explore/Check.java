@@ -17,7 +17,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import warren.control.ControlClient;
 import warren.control.PeerStatus;
-import warren.lab.LabException;
 
 /// One `check` step: sends traffic between all pairs until each has a verdict, and then judges the
 /// agents' reports while the traffic continues. [WhyJudge] runs last, with traffic of its own.
@@ -152,24 +151,14 @@ final class Check {
     }
 
     private void observe(String node) {
-        List<PeerStatus> listed;
-        try {
-            listed = testbed.node(node).ask(ControlClient::peers);
-        } catch (LabException e) {
-            if (world.isOlder(node)) {
-                return; // an earlier release need not answer while it is damaged
-            }
-            throw e;
-        }
+        List<PeerStatus> listed = testbed.node(node).ask(ControlClient::peers);
         members.addPeers(node, listed.stream().map(PeerStatus::name).toList(), seconds());
-        if (!world.isOlder(node)) {
-            notePeers(node, listed);
-            listed.stream()
-                    .filter(peer -> peer.state().equals("dead") && world.exists(peer.name()))
-                    .map(PeerStatus::name)
-                    .filter(new Expiry(world)::isAbsent)
-                    .forEach(peer -> noteStatus(node, peer));
-        }
+        notePeers(node, listed);
+        listed.stream()
+                .filter(peer -> peer.state().equals("dead") && world.exists(peer.name()))
+                .map(PeerStatus::name)
+                .filter(new Expiry(world)::isAbsent)
+                .forEach(peer -> noteStatus(node, peer));
     }
 
     private void noteStatus(String node, String deadPeer) {
@@ -182,7 +171,7 @@ final class Check {
 
     private void notePeers(String node, List<PeerStatus> listed) {
         for (PeerStatus peer : listed) {
-            if (!world.exists(peer.name()) || world.isOlder(peer.name())) {
+            if (!world.exists(peer.name())) {
                 continue;
             }
             boolean connected = new Connectivity(world).connects(node, peer.name());

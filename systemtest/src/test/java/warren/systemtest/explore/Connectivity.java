@@ -18,10 +18,7 @@ record Connectivity(World world, Set<Exemption> granted) {
                     Exemption.CONTAINER_DAMAGED,
                     Exemption.AGENT_STOPPED,
                     Exemption.NAT_WITHOUT_RELAY,
-                    Exemption.OLDER_RELAY_PORT,
-                    Exemption.DEVICE_FILTERED,
-                    Exemption.OLDER_FROZEN,
-                    Exemption.OLDER_MISLED);
+                    Exemption.DEVICE_FILTERED);
 
     /// An underlay that passes IP packets of this size must carry the tunnel.
     private static final int USEFUL_SIZE = 1280;
@@ -31,8 +28,7 @@ record Connectivity(World world, Set<Exemption> granted) {
 
     private enum Service {
         TUNNEL,
-        /// A tunnel that needs no handshake yet.
-        SESSION,
+
         RELAY,
         DEVICES,
         HTTPS
@@ -60,13 +56,6 @@ record Connectivity(World world, Set<Exemption> granted) {
                                         || granting(it -> it != one && granted.contains(it))
                                                 .supports(flow))
                 .toList();
-    }
-
-    /// Whether a flow's only path opens when a session with an entry point ends.
-    boolean awaitsRelaySession(Flow flow) {
-        return supports(flow)
-                && !granting(it -> it == Exemption.OLDER_RELAY_SESSION || granted.contains(it))
-                        .supports(flow);
     }
 
     private Connectivity granting(Predicate<Exemption> which) {
@@ -110,12 +99,10 @@ record Connectivity(World world, Set<Exemption> granted) {
             return false;
         }
         return one.equals(other)
-                || (!misleadsOlderRelease(one, other)
-                        && (udp(one, other, Service.TUNNEL)
-                                || webSocket(one, other)
-                                || webSocket(other, one)
-                                || world.nodes().stream()
-                                        .anyMatch(relay -> relays(relay, one, other))));
+                || udp(one, other, Service.TUNNEL)
+                || webSocket(one, other)
+                || webSocket(other, one)
+                || world.nodes().stream().anyMatch(relay -> relays(relay, one, other));
     }
 
     /// Whether a filter at one end, or at a possible relay, drops tunnel packets of IPv6's smallest
@@ -141,37 +128,13 @@ record Connectivity(World world, Set<Exemption> granted) {
                         it -> !world.has(it.name(), FaultKind.POWER_OFF) && webSocket(client, it));
     }
 
-    /// Whether a node has no path to an entry point except WebSocket, which a fault may block too.
-    boolean needsWebSocket(Node client, Node entry) {
-        return supportsWebSocket(client, entry) && !udp(client, entry, Service.TUNNEL);
-    }
-
-    /// Earlier releases stay on any path that answers probes.
-    private boolean misleadsOlderRelease(Node one, Node other) {
-        if (!world.isOlder(one.name()) && !world.isOlder(other.name())) {
-            return false;
-        }
-        boolean needsRelay = !udp(one, other, Service.TUNNEL);
-        return needsRelay
-                && granted.contains(Exemption.OLDER_MISLED)
-                && world.faults().stream().anyMatch(it -> it.fault().deceivesProbes());
-    }
-
     private boolean works(Node node) {
         // Traffic outlives an agent only while nothing else changes.
         return (world.agentRuns(node.name())
                         || world.recent().size() == 1
                         || !granted.contains(Exemption.AGENT_STOPPED))
                 && !world.isEvicted(node.name())
-                && !staysFrozen(node, FaultKind.FREEZE_TUNNEL)
                 && !world.has(node.name(), FaultKind.POWER_OFF, FaultKind.TAKE_TUNNEL_PORT);
-    }
-
-    /// An agent replaces a frozen process, but the agent of an earlier release does not.
-    private boolean staysFrozen(Node node, FaultKind freeze) {
-        return granted.contains(Exemption.OLDER_FROZEN)
-                && world.isOlder(node.name())
-                && world.has(node.name(), freeze);
     }
 
     private boolean relays(Node relay, Node one, Node other) {
@@ -180,37 +143,14 @@ record Connectivity(World world, Set<Exemption> granted) {
                 && relay.isPublic()
                 && works(relay)
                 && !relay.setting("relay").equals("off")
-                && !staysFrozen(relay, FaultKind.FREEZE_RELAY)
                 && !world.has(relay.name(), FaultKind.TAKE_RELAY_PORT)
                 && reachesRelay(one, relay)
                 && reachesRelay(other, relay);
     }
 
-    /// A node of an earlier release uses WebSocket only towards an entry point that it cannot reach
-    /// by UDP. Behind a filter that drops only handshakes, it keeps using UDP until that session
-    /// ends. So does any node if the entry point does not answer disguised probes.
     private boolean reachesRelay(Node client, Node relay) {
-        boolean earlier = !client.release().equals(Release.CURRENT);
-        if (udp(client, relay, Service.TUNNEL)) {
-            boolean excused = earlier && granted.contains(Exemption.OLDER_RELAY_PORT);
-            return udp(client, relay, Service.RELAY) || (!excused && webSocket(client, relay));
-        }
-        boolean keepsSession =
-                granted.contains(Exemption.OLDER_RELAY_SESSION)
-                        && (earlier || !relay.release().meetsAllRules())
-                        && !endsSessions(client)
-                        && !endsSessions(relay)
-                        && udp(client, relay, Service.SESSION);
-        return !keepsSession && webSocket(client, relay);
-    }
-
-    private boolean endsSessions(Node node) {
-        return world.recent().stream()
-                .filter(step -> step.node().equals(node.name()))
-                .anyMatch(
-                        step ->
-                                step.verb() == Step.Verb.REBOOT
-                                        || step.verb() == Step.Verb.ROTATE_KEY);
+        return (udp(client, relay, Service.TUNNEL) && udp(client, relay, Service.RELAY))
+                || webSocket(client, relay);
     }
 
     /// Two nodes behind NAT need a relay, if only to coordinate hole punching.
@@ -223,14 +163,9 @@ record Connectivity(World world, Set<Exemption> granted) {
                 && isOpen(one, other, service);
     }
 
-    private static boolean supportsWebSocket(Node client, Node entry) {
-        return entry.isEntryPoint() && client.release().hasExtensions();
-    }
-
     private boolean webSocket(Node client, Node entry) {
-        return supportsWebSocket(client, entry)
+        return entry.isEntryPoint()
                 && isOpen(client, entry, Service.HTTPS)
-                && !staysFrozen(client, FaultKind.FREEZE_WEBSOCKET)
                 && !world.has(entry.name(), FaultKind.TAKE_HTTPS_PORT);
     }
 
@@ -250,7 +185,7 @@ record Connectivity(World world, Set<Exemption> granted) {
         return switch (fault.fault()) {
             case DROP_ALL, UPLINK_DOWN -> true;
             case DROP_UDP, DROP_WIREGUARD, HEAVY_LOSS -> service != Service.HTTPS;
-            case DROP_HANDSHAKES -> service != Service.HTTPS && service != Service.SESSION;
+            case DROP_HANDSHAKES -> service != Service.HTTPS;
             case DROP_TUNNEL_PORT -> service != Service.HTTPS && service != Service.DEVICES;
             case DROP_RELAY_PORT -> service == Service.RELAY;
             case DROP_DEVICE_PORT -> service == Service.DEVICES;

@@ -20,26 +20,16 @@ record Deadlines(World world, int slack) {
     private static final int GOSSIP = 15;
 
     int traffic(Flow flow) {
-        return new Expiry(world).forbidsInterruption(flow) && !hasOlderEnd(flow)
-                ? 0
-                : recovery(flow);
+        return new Expiry(world).forbidsInterruption(flow) ? 0 : recovery(flow);
     }
 
     /// The exceptions that give a supported flow more time.
     List<Exemption> exemptions(Flow flow) {
         List<Exemption> found = new ArrayList<>();
-        if (hasOlderEnd(flow) && new Expiry(world).forbidsInterruption(flow)) {
-            found.add(Exemption.OLDER_INTERRUPTED);
-        }
-        if (hasOlderEnd(flow) && missedRotation()) {
-            found.add(Exemption.OLDER_ROTATION);
-        }
         if (flow.ends().stream().anyMatch(this::awaitsScan)) {
             found.add(Exemption.CONTAINER_SCAN);
         }
-        if (new Connectivity(world).awaitsRelaySession(flow)) {
-            found.add(Exemption.OLDER_RELAY_SESSION);
-        } else if (horizon(flow) > 0) {
+        if (horizon(flow) > 0) {
             found.add(Exemption.SESSION_LASTS);
         }
         return found;
@@ -66,16 +56,9 @@ record Deadlines(World world, int slack) {
     }
 
     private int recovery(Flow flow) {
-        return slack + exemptions(flow).stream().mapToInt(Deadlines::limit).max().orElse(STANDARD);
-    }
-
-    private static int limit(Exemption exemption) {
-        return switch (exemption) {
-            case OLDER_ROTATION -> SESSION_LIFETIME + STANDARD;
-            case OLDER_RELAY_SESSION -> SESSION_LIFETIME;
-            case CONTAINER_SCAN -> CONTAINER_SCAN + STANDARD;
-            default -> STANDARD;
-        };
+        return slack
+                + STANDARD
+                + (exemptions(flow).contains(Exemption.CONTAINER_SCAN) ? CONTAINER_SCAN : 0);
     }
 
     /// A filter that drops only handshakes has no effect until a session expires.
@@ -118,21 +101,12 @@ record Deadlines(World world, int slack) {
                 : Optional.of(Exemption.STATUS_CACHE);
     }
 
-    private boolean hasOlderEnd(Flow flow) {
-        return flow.nodes().stream().anyMatch(world::isOlder);
-    }
-
     private boolean mtuHasGrown() {
         return world.recent().stream()
                 .anyMatch(
                         step ->
                                 step.verb() == Step.Verb.REPAIR
                                         && step.fault() == FaultKind.DROP_LARGE);
-    }
-
-    private boolean missedRotation() {
-        return world.recently(Step.Verb.ROTATE_SECRET)
-                && (world.recently(Step.Verb.INJECT) || world.recently(Step.Verb.REBOOT));
     }
 
     private boolean awaitsScan(Workload container) {

@@ -39,13 +39,8 @@ final class ExemptionsTest {
         "public, inject birch kill-agent; rotate-key alder, agent-stopped",
         "symmetric, inject alder power-off, nat-without-relay",
         "https-only, inject alder drop-relay-port, ''",
-        "symmetric release=542508b9, inject alder drop-relay-port, nat-without-relay older-relay-port",
         "public, inject birch drop-handshakes, session-lasts",
-        "public release=542508b9, inject birch drop-handshakes, session-lasts older-relay-session",
         "public, add-device birch d; inject birch drop-device-port, device-filtered",
-        "public release=44c7da73, inject birch freeze-tunnel, older-frozen",
-        "public release=44c7da73, inject birch drop-wireguard, older-misled",
-        "public release=44c7da73, rotate-secret alder; reboot birch, older-rotation",
         "public forget-after=30, inject birch drop-all direction=in, expiry-open",
         "public, trust birch, trusted-lan",
         "public, attach birch d network=red; inject birch lose-rules, rules-flushed"

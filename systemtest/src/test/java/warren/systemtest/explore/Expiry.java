@@ -125,7 +125,7 @@ record Expiry(World world) {
     /// Whether the timeout of an ephemeral node may be running on any member.
     private boolean mayExpire(String node) {
         return peersOf(node)
-                .filter(this::knowsTimeouts)
+                .filter(world::agentRuns)
                 .filter(member -> !(isCutOff(member) && hasPermanentPeer(member)))
                 .anyMatch(member -> !connects(member, node));
     }
@@ -134,12 +134,8 @@ record Expiry(World world) {
     private boolean learnsOfExpiry(String observer) {
         return world.nodes().stream()
                 .map(Node::name)
-                .filter(member -> knowsTimeouts(member) && connects(observer, member))
+                .filter(member -> world.agentRuns(member) && connects(observer, member))
                 .anyMatch(member -> hasLivePeer(member) || !hasPermanentPeer(member));
-    }
-
-    private boolean knowsTimeouts(String member) {
-        return world.agentRuns(member) && world.node(member).release().hasEphemeralNodes();
     }
 
     private boolean hasLivePeer(String member) {

@@ -45,22 +45,6 @@ final class ExploreTest {
     }
 
     @Test
-    @Tag("long")
-    void whyTriesAPortThatTheRuleOfAnOlderNodeAdmits(@TempDir Path directory) throws IOException {
-        Path steps =
-                Files.writeString(
-                        directory.resolve("older"),
-                        """
-                        node alder public
-                        node birch public release=542508b9
-                        attach alder job
-                        attach birch db allow=job ports=some
-                        check
-                        """);
-        assertPasses("--replay", steps.toString(), "--no-reduce", "--verbose");
-    }
-
-    @Test
     @Tag("soak")
     @Tag("explore")
     void newScenariosPass() {

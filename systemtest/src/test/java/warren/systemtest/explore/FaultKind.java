@@ -76,19 +76,4 @@ enum FaultKind {
     boolean isInContainer() {
         return name().startsWith("CONTAINER_");
     }
-
-    /// Whether path probes can succeed although traffic does not pass.
-    boolean deceivesProbes() {
-        return switch (this) {
-            case DROP_WIREGUARD,
-                    DROP_HANDSHAKES,
-                    DROP_LARGE,
-                    HEAVY_LOSS,
-                    FREEZE_RELAY,
-                    TAKE_RELAY_PORT,
-                    FREEZE_TUNNEL ->
-                    true;
-            default -> false;
-        };
-    }
 }

@@ -20,7 +20,7 @@ final class Generator {
         random = new SplittableRandom(seed);
     }
 
-    /// For an earlier release, the same scenario without the steps that the release lacks.
+    /// For the last release, the same scenario without CNI containers.
     static List<Step> scenario(long seed, Release tested) {
         Generator generator = new Generator(seed);
         generator.cluster();
@@ -34,18 +34,11 @@ final class Generator {
         List<Step> steps = generator.world.history();
         return tested.equals(Release.CURRENT)
                 ? steps
-                : Preconditions.prune(tested, steps.stream().map(it -> adapt(it, tested)).toList());
+                : Preconditions.prune(tested, steps.stream().map(Generator::adapt).toList());
     }
 
-    private static Step adapt(Step step, Release tested) {
-        Step uniform = step.without("release").without("also").without("service");
-        if (tested.hasEphemeralNodes()) {
-            return uniform;
-        }
-        Step permanent = uniform.without("forget-after").without("until");
-        return tested.hasExtensions()
-                ? permanent
-                : permanent.without("websocket").without("allow").without("ports");
+    private static Step adapt(Step step) {
+        return step.without("release").without("also").without("service");
     }
 
     private void cluster() {
@@ -72,7 +65,7 @@ final class Generator {
                                             : uplink())
                                     + timeout
                                     + (name.equals(older)
-                                            ? " release=" + pick(Release.EARLIER)
+                                            ? " release=" + Release.LAST.name()
                                             : ""));
         }
         String service = sometimes(40, " service=web");

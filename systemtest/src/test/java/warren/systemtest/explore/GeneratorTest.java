@@ -16,8 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 final class GeneratorTest {
     private static final long SEED = Long.getLong("warren.seed", 1);
@@ -42,7 +40,7 @@ final class GeneratorTest {
                         .flatMap(Stream::of)
                         .map(Labels::of)
                         .collect(Collectors.toSet());
-        missing.addAll(Release.EARLIER);
+        missing.add(Release.LAST.name());
         for (long seed = 0; seed < 2000 && !missing.isEmpty(); seed++) {
             List.of(Step.format(Generator.scenario(seed, Release.CURRENT)).split("[\\s=]", -1))
                     .forEach(missing::remove);
@@ -78,7 +76,6 @@ final class GeneratorTest {
         for (String name : List.of("vanished", "stopped agent", "cut off")) {
             assertTrue(Collections.frequency(cases, name) >= 8, name + " in " + cases);
         }
-        assertTrue(cases.contains("older observer"), cases::toString);
     }
 
     private static Set<String> expiryCases(World world) {
@@ -91,7 +88,7 @@ final class GeneratorTest {
                 }
                 Expiry.Listing listing = new Expiry(world).listing(observer, peer.name());
                 if (listing == Expiry.Listing.EXPIRES) {
-                    cases.add(world.isOlder(observer) ? "older observer" : "vanished");
+                    cases.add("vanished");
                 } else if (listing == Expiry.Listing.ALWAYS && !world.agentRuns(peer.name())) {
                     cases.add("stopped agent");
                 } else if (listing == Expiry.Listing.ALWAYS
@@ -104,55 +101,14 @@ final class GeneratorTest {
     }
 
     @Test
-    void aTestedReleaseRunsOnAllNodesWithoutWhatItLacks() {
+    void aTestedReleaseRunsOnAllNodes() {
         for (long seed = SEED; seed < SEED + 50; seed++) {
-            String text = Step.format(Generator.scenario(seed, new Release("110ed4d3")));
+            String text = Step.format(Generator.scenario(seed, Release.LAST));
             assertTrue(text.startsWith("node alder"), "seed " + seed);
             assertFalse(
-                    text.matches(
-                            "(?s).*(release|upgrade|websocket|device|allow|forget|until|also|service).*"),
+                    text.matches("(?s).*(release|upgrade|also|service).*"),
                     "seed " + seed + "\n" + text);
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "proxy, '', birch, true",
-        "proxy release=44c7da73, '', birch, false",
-        "proxy release=542508b9, '', alder, false",
-        "proxy release=542508b9, '', cedar, true",
-        "proxy release=542508b9, upgrade birch, birch, true",
-        "symmetric release=542508b9, '', birch, true",
-        "symmetric release=542508b9, inject birch drop-udp, birch, false",
-        "proxy release=542508b9, inject alder drop-https, alder, false",
-        "proxy release=542508b9, inject birch drop-all, birch, false"
-    })
-    void aDelayIsRefusedWhereAnEarlierReleaseDependsOnWebSocket(
-            String birch, String before, String delayed, boolean permitted) {
-        World world = Worlds.cluster("websocket=443", birch, "public", before);
-        Step delay = Step.parse("inject " + delayed + " delay millis=1000");
-        assertEquals(permitted, new Preconditions(world).permit(delay));
-    }
-
-    @Test
-    void anEarlierReleaseIsNotForcedOntoADelayedWebSocket() {
-        World world =
-                Worlds.cluster(
-                        "websocket=443",
-                        "symmetric release=542508b9",
-                        "symmetric",
-                        "inject alder delay millis=1000");
-        assertFalse(new Preconditions(world).permit(Step.parse("inject birch drop-udp")));
-        assertTrue(new Preconditions(world).permit(Step.parse("inject cedar drop-udp")));
-    }
-
-    @Test
-    void theWebSocketOfTheReleaseUnderTestIsDelayed() {
-        List<Step> steps =
-                Worlds.steps(
-                        "node alder public websocket=443; node birch proxy; check;"
-                                + " inject birch delay millis=1000");
-        assertEquals(steps, Preconditions.prune(new Release("542508b9"), steps));
     }
 
     @Test

@@ -12,7 +12,7 @@ import warren.systemtest.explore.Expiry.Listing;
 
 final class ModelTest {
     private static final String ENTRY = "websocket=443";
-    private static final String OLDER = "public release=44c7da73";
+    private static final String OLDER = "public release=" + Release.LAST.name();
 
     private static Listing listing(World world, String observer, String peer) {
         return new Expiry(world).listing(observer, peer);
@@ -55,15 +55,9 @@ final class ModelTest {
     }
 
     @Test
-    void onlyAnEarlierReleaseWaitsForItsSessionBehindAHandshakeFilter() {
+    void noNodeWaitsForItsSessionBehindAHandshakeFilter() {
         String filter = "inject birch drop-handshakes";
         assertEquals(30, limit(Worlds.cluster(ENTRY, "public", "https-only", filter), "b", "c"));
-
-        World world = Worlds.cluster(ENTRY, "public release=542508b9", "https-only", filter);
-        assertTrue(new Connectivity(world).connects("birch", "cedar"));
-        assertEquals(180, limit(world, "b", "c"));
-        assertEquals(30, limit(world, "a", "b"));
-        assertEquals(30, limit(world.after(Step.parse("reboot birch")), "b", "c"));
     }
 
     @Test
@@ -89,21 +83,10 @@ final class ModelTest {
     }
 
     @Test
-    void anOlderReleaseIsExcusedOnlyInAMixedCluster() {
-        assertTrue(connects(ENTRY, OLDER, "public", "inject birch drop-udp"));
-        World mixed = Worlds.cluster(ENTRY, OLDER, "public", "inject birch drop-wireguard");
-        assertFalse(new Connectivity(mixed).connects("birch", "cedar"));
-        assertTrue(
-                new Connectivity(new World(new Release("44c7da73"), mixed.history()))
-                        .connects("birch", "cedar"));
-    }
-
-    @Test
-    void aRecentReleaseIsNotExcusedButCanBeUpgraded() {
-        String recent = "public release=542508b9";
-        assertTrue(connects(ENTRY, recent, "public", "inject birch drop-wireguard"));
-        assertTrue(connects("", recent, "public", "inject birch freeze-tunnel"));
-        assertTrue(connects("", recent, "public", "upgrade birch"));
+    void theLastReleaseIsNotExcusedButCanBeUpgraded() {
+        assertTrue(connects(ENTRY, OLDER, "public", "inject birch drop-wireguard"));
+        assertTrue(connects("", OLDER, "public", "inject birch freeze-tunnel"));
+        assertTrue(connects("", OLDER, "public", "upgrade birch"));
     }
 
     @Test
@@ -117,8 +100,6 @@ final class ModelTest {
         assertTrue(connects("", "public", "public", "inject birch freeze-tunnel"));
         assertTrue(connects("", "symmetric", "symmetric", "inject alder freeze-relay"));
         assertTrue(connects(ENTRY, "proxy", "public", "inject birch freeze-websocket"));
-        assertFalse(
-                connects("", "public release=44c7da73", "public", "inject birch freeze-tunnel"));
     }
 
     @Test
@@ -151,7 +132,6 @@ final class ModelTest {
     void onlyAJoiningNodeOfTheCurrentBuildCanBeEphemeral() {
         List<Step> steps = Worlds.steps("node alder public; node birch " + Worlds.EPHEMERAL);
         assertEquals(steps, Preconditions.prune(Release.CURRENT, steps));
-        assertEquals(1, Preconditions.prune(new Release("44c7da73"), steps).size());
         assertEquals(List.of(), Preconditions.prune(Release.CURRENT, steps.subList(1, 2)));
         List<Step> older =
                 Worlds.steps("node alder public; node birch " + OLDER + " forget-after=30");

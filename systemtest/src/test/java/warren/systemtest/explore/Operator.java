@@ -65,10 +65,8 @@ record Operator(Testbed testbed) {
             node.init();
         } else if (model.isEphemeral()) {
             joinAsEphemeral(node, model);
-        } else if (model.release().hasExtensions()) {
-            node.joinByInvitation(testbed.sites().getFirst().node());
         } else {
-            node.join(testbed.sites().getFirst().node());
+            node.joinByInvitation(testbed.sites().getFirst().node());
         }
         if (model.isEntryPoint()) {
             node.awaitListener(443);

@@ -10,11 +10,7 @@ import java.util.stream.Stream;
 /// `docs/reference/security.md` is neither.
 record Policy(World world) {
     boolean allows(Flow flow) {
-        // A rule can admit a client by name only if the client's node confirms the name.
-        return !isRevoked(flow)
-                && !isFiltered(flow)
-                && (flow.to().allow().isEmpty()
-                        || world.node(flow.from().node()).release().hasExtensions());
+        return !isRevoked(flow) && !isFiltered(flow);
     }
 
     Set<Flow> forbidden() {
@@ -70,10 +66,8 @@ record Policy(World world) {
                         || (target.limitsPorts() && port == Port.EXCLUDED));
     }
 
-    /// The receiving node filters. An earlier release can depend on the sender's ruleset too.
+    /// The receiving node filters.
     private boolean isUnguarded(Flow flow) {
-        return world.recently(flow.to().node(), FaultKind.LOSE_RULES)
-                || (world.isOlder(flow.to().node())
-                        && world.recently(flow.from().node(), FaultKind.LOSE_RULES));
+        return world.recently(flow.to().node(), FaultKind.LOSE_RULES);
     }
 }

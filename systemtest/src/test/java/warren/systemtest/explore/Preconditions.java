@@ -25,29 +25,8 @@ record Preconditions(World world) {
             case CHECK -> !world.nodes().isEmpty();
             case REPAIR -> world.has(step.node(), step.fault());
             case LEAVE -> world.isEvicted(step.node());
-            default ->
-                    isOperable(step.node())
-                            && permitOn(world.node(step.node()), step)
-                            && !delaysEarlierWebSocket(world.after(step));
+            default -> isOperable(step.node()) && permitOn(world.node(step.node()), step);
         };
-    }
-
-    /// Whether a node of an earlier release in a mixed cluster needs WebSocket on a path with a
-    /// `delay`. Those releases drop so many packets there that transfers stall. A WebSocket that a
-    /// fault blocks counts too, because a repair is always permitted.
-    private static boolean delaysEarlierWebSocket(World next) {
-        var connectivity = new Connectivity(next);
-        for (Node client : next.nodes()) {
-            for (Node entry : next.nodes()) {
-                if (!client.release().equals(next.tested())
-                        && connectivity.needsWebSocket(client, entry)
-                        && (next.has(client.name(), FaultKind.DELAY)
-                                || next.has(entry.name(), FaultKind.DELAY))) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     private boolean permitNode(Step step) {
@@ -62,19 +41,14 @@ record Preconditions(World world) {
         boolean tested = node.release().equals(world.tested());
         return world.nodes().isEmpty()
                 ? node.isPublic() && tested
-                : node.usesUdp() || (founder().isEntryPoint() && node.release().hasExtensions());
+                : node.usesUdp() || founder().isEntryPoint();
     }
 
     private boolean permitOn(Node node, Step step) {
-        boolean extended = !world.isOlder(node.name()) && node.release().hasExtensions();
         return switch (step.verb()) {
-            case ATTACH ->
-                    canAllocate(step)
-                            && permitContainer(node, Workload.of(step))
-                            && (extended || !step.options().containsKey("allow"));
+            case ATTACH -> canAllocate(step) && permitContainer(node, Workload.of(step));
             case ADD_DEVICE ->
                     canAllocate(step)
-                            && extended
                             && node.isPublic()
                             && !node.displacesDevices()
                             && world.isFaultless();
@@ -82,7 +56,6 @@ record Preconditions(World world) {
             case REMOVE_DEVICE -> hosts(node, step.subject(), true);
             case TRUST -> node.isPublic() && !world.trusts(node.name());
             case DISTRUST -> world.trusts(node.name());
-            case ROTATE_KEY -> world.nodes().stream().allMatch(it -> it.release().rotatesKeys());
             // A node that misses more than three rotations is locked out by design.
             case ROTATE_SECRET -> count(Step.Verb.ROTATE_SECRET) < 3;
             case UPGRADE -> !node.release().equals(world.tested());
@@ -113,9 +86,7 @@ record Preconditions(World world) {
     private boolean permitSetting(Node node, Step step) {
         String key = step.options().keySet().iterator().next();
         Node changed = node.with(step.options());
-        if (world.isOlder(node.name())
-                || !node.release().knows(key)
-                || changed.setting(key).equals(node.setting(key))) {
+        if (changed.setting(key).equals(node.setting(key))) {
             return false;
         }
         return !changed.collision().isEmpty()
@@ -190,17 +161,14 @@ record Preconditions(World world) {
 
     /// `warren init` has no such option, so the first node is permanent.
     private boolean canBeEphemeral(Node node) {
-        return !world.nodes().isEmpty()
-                && node.release().equals(world.tested())
-                && node.release().hasEphemeralNodes();
+        return !world.nodes().isEmpty() && node.release().equals(world.tested());
     }
 
     private boolean canBeEntryPoint(Node node) {
         return node.isPublic()
                 && node.usesUdp()
                 && node.setting("websocket").equals("443")
-                && node.release().equals(world.tested())
-                && node.release().hasExtensions();
+                && node.release().equals(world.tested());
     }
 
     private boolean hosts(Node node, String name, boolean device) {

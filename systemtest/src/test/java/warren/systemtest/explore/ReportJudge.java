@@ -76,17 +76,10 @@ final class ReportJudge {
             status.get(node).stream()
                     .filter(it -> blame.reportsAbsence(node, it))
                     .forEach(it -> violations.add(MemberJudge.absenceReported(node, it)));
-        } else if (world.isOlder(node)) {
-            exemptions.add(Exemption.OLDER_REPORTS, node);
         }
     }
 
     private void judgeDoctor(String node) {
-        // An earlier `doctor` asks members without UDP to test its join port, and believes them.
-        if (world.isOlder(node) && !world.nodes().stream().allMatch(Node::usesUdp)) {
-            exemptions.add(Exemption.OLDER_REPORTS, node);
-            return;
-        }
         Explanation doctor = reports.doctor(node);
         noteExemptions(node, doctor.findings());
         boolean justified =
@@ -121,9 +114,7 @@ final class ReportJudge {
                             flow + " works, but why says: " + why.verdict());
                 }
             }
-        } else if (!world.faults().isEmpty()
-                && flow.nodes().stream().noneMatch(world::isOlder)
-                && flow.nodes().stream().anyMatch(this::isJudged)) {
+        } else if (!world.faults().isEmpty() && flow.nodes().stream().anyMatch(this::isJudged)) {
             requireReport(flow);
             if (!isUntestable(flow) && !isUntestable(flow.reversed())) {
                 requireExplanation(flow, result);
@@ -271,7 +262,7 @@ final class ReportJudge {
     }
 
     private boolean isJudged(String node) {
-        return world.agentRuns(node) && !world.isOlder(node) && !world.isEvicted(node);
+        return world.agentRuns(node) && !world.isEvicted(node);
     }
 
     private static String cause(Explanation explanation) {

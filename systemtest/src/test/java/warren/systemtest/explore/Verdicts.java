@@ -33,8 +33,7 @@ record Verdicts(World world) {
     /// If several obstacles exist, `why` may name any of them.
     private Set<Outcome> obstacles(Flow flow, Port port) {
         Set<Outcome> outcomes = EnumSet.noneOf(Outcome.class);
-        boolean unconfirmed =
-                !agentsTalk(flow) || !world.node(flow.from().node()).release().hasExtensions();
+        boolean unconfirmed = !agentsTalk(flow);
         if (!flow.sharesNetwork()) {
             outcomes.add(Outcome.ISOLATED);
         } else if (Policy.ruleRefuses(flow, port)
@@ -73,11 +72,7 @@ record Verdicts(World world) {
     private boolean isUntestable(Flow flow, Port port, Observation seen, Outcome said) {
         Workload from = flow.from();
         boolean hasRule = !flow.to().allow().isEmpty();
-        boolean byGateway =
-                from.isDevice()
-                        && isCurrent(from.node())
-                        && !hasRule
-                        && from.networks().contains("default");
+        boolean byGateway = from.isDevice() && !hasRule && from.networks().contains("default");
         boolean tried = byGateway || (canEnter(from) && !(hasRule && port == Port.NONE));
         boolean assumesListener =
                 !canEnter(flow.to())
@@ -89,11 +84,7 @@ record Verdicts(World world) {
 
     /// Whether a workload's agent can connect from its namespace, and list its listeners.
     boolean canEnter(Workload workload) {
-        return !workload.isDevice() && isCurrent(workload.node());
-    }
-
-    boolean isCurrent(String node) {
-        return world.node(node).release().equals(Release.CURRENT);
+        return !workload.isDevice();
     }
 
     boolean agentsTalk(String one, String other) {

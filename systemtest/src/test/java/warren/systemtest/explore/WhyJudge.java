@@ -103,24 +103,15 @@ final class WhyJudge {
                 .toList();
     }
 
-    /// The source's own node, unless that runs an earlier release, whose answers have no rows.
+    /// The source's own node, if its agent runs.
     /// Without a fault, another node is asked about the open port.
     private Optional<String> nodeToAsk(String source, Port port) {
         Optional<String> own =
-                Optional.of(source)
-                        .filter(
-                                it ->
-                                        verdicts.isCurrent(it)
-                                                && world.agentRuns(it)
-                                                && !world.isEvicted(it));
+                Optional.of(source).filter(it -> world.agentRuns(it) && !world.isEvicted(it));
         Optional<String> other =
                 world.nodes().stream()
                         .map(Node::name)
-                        .filter(
-                                it ->
-                                        !it.equals(source)
-                                                && verdicts.isCurrent(it)
-                                                && verdicts.agentsTalk(it, source))
+                        .filter(it -> !it.equals(source) && verdicts.agentsTalk(it, source))
                         .findFirst();
         return port == Port.OPEN && world.isFaultless() ? other.or(() -> own) : own.or(() -> other);
     }

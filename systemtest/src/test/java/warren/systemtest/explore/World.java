@@ -137,12 +137,6 @@ final class World {
         return nodes.values().stream().anyMatch(Node::isEphemeral);
     }
 
-    /// Whether the exceptions for older releases apply to a node.
-    boolean isOlder(String node) {
-        Release release = node(node).release();
-        return !release.equals(tested) && !release.meetsAllRules();
-    }
-
     boolean isEvicted(String node) {
         return evicted.contains(node);
     }
