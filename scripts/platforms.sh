@@ -24,7 +24,7 @@ run_in_guest() {
     local nft previous=''
     export WARREN_GUEST_SUITE=${WARREN_GUEST_SUITE:-$default_suite}
     # Only soak tests need an earlier release, and the guest cannot build it.
-    if cut -f 3 "$job_directory/tests.tsv" | grep -qw soak; then previous=$("$root/systemtest/old-release" 110ed4d3) || return; fi
+    if cut -f 3 "$job_directory/tests.tsv" | grep -qw soak; then previous=$("$root/systemtest/old-release" 82335dca) || return; fi
     nft=$(nft_directory "$WARREN_GUEST_SUITE") && "$root/systemtest/guest" "$job_directory" \
         env PATH="$nft:/usr/sbin:/usr/bin:/sbin:/bin" JAVA_HOME="$JAVA_HOME" WARREN_JAVA_OPTS="$(node_jvm_flags)" \
         "$JAVA_HOME/bin/java" -Dwarren.launcher="$root/cli/target/dist/bin/warren" -Dwarren.previous="$previous" \

@@ -107,7 +107,7 @@ soak_packages() {
 soak_upgrades() {
     local scenario
     need_packages || return
-    for scenario in fresh copied packaged devices websocket discovery repository confinement; do
+    for scenario in fresh devices websocket discovery repository confinement; do
         job "package life cycle [$scenario]" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$scenario"
     done
 }

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# The scenario that upgrades a node with all four helper processes from release 542508b9, in which they run as root, and
-# rolls it back. The second node has no UDP, so pings cross the WebSocket process and the tunnel. Runs only inside the
+# The scenario that upgrades a node with all four helper processes from the last release, and rolls it
+# back. The second node has no UDP, so pings cross the WebSocket process and the tunnel. Runs only inside the
 # guest, after websocket.sh.
 
 scenario_confinement() {
     steps create_network install_old_package init_cluster become_entry_point join_without_udp start_all_processes \
-        upgrade_within_old_release upgrade_to_confined replace_frozen_relay roll_back_to_root upgrade_to_confined purge_package
+        upgrade_within_old_release upgrade_and_check_confinement replace_frozen_relay roll_back upgrade_and_check_confinement purge_package
 }
 
 start_all_processes() {
@@ -16,7 +16,6 @@ start_all_processes() {
     systemctl restart warren
     systemctl start docker
     await all_run_installed_build
-    fails_with "has Uid '0'" ./check-confinement >/dev/null
 }
 
 # Whether each port belongs to a unit of the installed build, and no other unit is left.
@@ -37,7 +36,7 @@ install_and_await_all() {
 # Prints the number of lost pings with which to compare the later steps.
 upgrade_within_old_release() { under_ping 100 install_and_await_all next.deb; }
 
-upgrade_to_confined() {
+upgrade_and_check_confinement() {
     local role
     under_ping 100 install_and_await_all warren.deb
     await is_healthy
@@ -57,7 +56,7 @@ replace_frozen_relay() {
     await all_run_installed_build
 }
 
-roll_back_to_root() {
+roll_back() {
     under_ping 100 install_and_await_all old.deb
     await is_healthy
 }

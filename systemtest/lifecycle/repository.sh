@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# The scenario that upgrades a node of release 44c7da73 from the apt repository, and rolls it back. Runs only inside
+# The scenario that upgrades a node of the last release from the apt repository, and rolls it back. Runs only inside
 # the guest, after steps.sh.
 
 scenario_repository() {
@@ -28,19 +28,20 @@ agent_runs() {
     await is_healthy
 }
 
-agent_runs_newest() {
-    local commit
-    read -r commit _ <tree/usr/lib/warren/commit
-    agent_runs "$(dpkg-deb --field warren.deb Version | cut -d - -f 1)"
-    warren status | has "^commit +$commit$"
+# agent_runs_version_of DEB: the version of a package ends with its commit.
+agent_runs_version_of() {
+    local version
+    version=$(dpkg-deb --field "$1" Version)
+    agent_runs "${version%%-*}"
+    warren status | has "^commit +${version##*.g}"
 }
 
 upgrade_from_repository() {
     local agent
     node_id >/srv/node
-    agent_runs 0.1.0
+    agent_runs_version_of old.deb
     under_ping 0 run_installer
-    agent_runs_newest
+    agent_runs_version_of warren.deb
     agent=$(systemctl show -P MainPID warren)
     run_installer
     [[ $(systemctl show -P MainPID warren) == "$agent" ]]
@@ -49,13 +50,13 @@ upgrade_from_repository() {
 }
 
 roll_back_from_repository() {
-    under_ping 0 apt-get install -qy --allow-downgrades warren=0.1.0
-    agent_runs 0.1.0
+    under_ping 0 apt-get install -qy --allow-downgrades "warren=$(dpkg-deb --field old.deb Version)"
+    agent_runs_version_of old.deb
 }
 
 upgrade_with_apt() {
     under_ping 0 apt-get upgrade -qy
-    agent_runs_newest
+    agent_runs_version_of warren.deb
 }
 
 remove_repository() {

@@ -12,14 +12,6 @@ scenario_fresh() {
     fi
 }
 
-scenario_copied() {
-    steps create_network install_copy init_cluster join_peer replace_copy purge_package
-}
-
-scenario_packaged() {
-    steps create_network install_old_package init_cluster join_peer upgrade_old_package use_cni purge_package
-}
-
 # wg0 stands for a VPN, so Warren uses wg1.
 create_network() {
     cat >/srv/network <<'SCRIPT'
@@ -308,44 +300,7 @@ purge_package() {
 }
 
 # That release's ruleset is a syntax error for Debian 13's nft, so it gets Debian 12's.
-install_copy() {
-    printf '#!/bin/sh\nLD_LIBRARY_PATH=/run/guest/old exec /run/guest/old/nft "$@"\n' >/usr/local/sbin/nft
-    chmod +x /usr/local/sbin/nft
-    nft --version
-    cp -r jdk /srv/jdk
-    cp -r old /usr/lib/warren
-    ln -s /usr/lib/warren/bin/warren /usr/local/bin/warren
-    export WARREN_JAVA_HOME=/srv/jdk
-    sed 's|^ExecStart=.*|& --port 51830\nEnvironment=WARREN_JAVA_HOME=/srv/jdk|' old.service >/etc/systemd/system/warren.service
-    mkdir /etc/warren
-    echo 'tunnel = userspace' >/etc/warren/agent.conf
-    systemctl --quiet enable --now warren
-}
-
-replace_copy() {
-    has /warren.service "/proc/$(pgrep -f WireguardMain)/cgroup"
-    under_ping 25 install_and_await_tunnel
-    systemctl show -P FragmentPath warren | has ^/usr/lib/
-    systemctl is-enabled warren
-    ss -Huln 'sport = 51830' | has .
-    find /usr/lib/warren -name '*.jar' | empty
-    await is_healthy
-}
-
 install_old_package() {
     install_cni_plugins
     dpkg -i old.deb
-}
-
-# That release hid the host's CNI plugins. Edits of the configuration must survive the repair.
-upgrade_old_package() {
-    warren cni enable
-    not nerdctl_finds_bridge
-    echo >>/etc/cni/net.d/10-warren.conflist
-    cp /etc/cni/net.d/10-warren.conflist /srv/conflist
-    under_ping 0 dpkg -i warren.deb
-    nerdctl_finds_bridge
-    cmp /etc/cni/net.d/10-warren.conflist /srv/conflist
-    await takes_fast_path
-    await is_healthy
 }

@@ -25,7 +25,7 @@ final class CancelledInvitations {
         try {
             return console.agent()
                     .call(Routes.CANCELLED_INVITATIONS, new NodeRequest(evicted.id()));
-        } catch (IOException _) { // an earlier agent lacks the route
+        } catch (IOException _) { // the eviction has succeeded
             console.errors()
                     .paragraph(
                             "note: ",
@@ -64,7 +64,7 @@ final class CancelledInvitations {
         List<String> silent = report.issuersNotAsked();
         if (!silent.isEmpty()) {
             evidence.add(
-                    "any from these nodes, which are offline or too old to list theirs: "
+                    "any from these nodes, which did not answer: "
                             + NameList.of(silent, MAX_NAMED));
         }
         warn("all earlier invitations have ended", evidence, console);

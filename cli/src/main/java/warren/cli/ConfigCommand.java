@@ -73,7 +73,6 @@ final class ConfigCommand {
     }
 
     private static int show(Path file, boolean json, Console console) throws IOException {
-        String reason;
         try {
             print(
                     "These are the settings of the running agent.",
@@ -82,17 +81,13 @@ final class ConfigCommand {
                     console);
             return Exit.DONE;
         } catch (RefusedException e) {
-            if (AgentClient.isAgentDown(e)) {
-                reason = "The agent is not running";
-            } else if (AgentClient.isUnknownRoute(e)) {
-                reason = "The running agent is too old to report its settings";
-            } else {
+            if (!AgentClient.isAgentDown(e)) {
                 throw e;
             }
         }
         ConfigCheck check = ConfigCheck.read(file, false);
         print(
-                reason + ", so these settings come from " + file + ".",
+                "The agent is not running, so these settings come from " + file + ".",
                 check.report(),
                 json,
                 console);

@@ -15,7 +15,6 @@ import warren.control.api.AgentClient;
 import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 import warren.control.api.ReportText;
-import warren.control.api.Route;
 import warren.control.text.UserText;
 
 /// Connects a command to three streams and the node's agent. Tests replace them.
@@ -101,25 +100,6 @@ record Console(
     /// Calls any route, including those that the exported [ControlClient] lacks.
     AgentClient agent() {
         return new AgentClient(socket);
-    }
-
-    /// Calls a route that implements an option, and names that option if the agent lacks the route.
-    <Q, R> R callFor(Option option, Route<Q, R> route, Q request) throws IOException {
-        try {
-            return agent().call(route, request);
-        } catch (RefusedException e) {
-            if (!AgentClient.isUnknownRoute(e)) {
-                throw e;
-            }
-            throw RefusalDetail.of(
-                            "the running agent is too old for "
-                                    + option.name()
-                                    + ", so nothing was changed")
-                    .fix(
-                            "restart the agent, so that it runs the installed release",
-                            "systemctl restart warren")
-                    .exception();
-        }
     }
 
     /// Flushes the output and returns the exit code. Lost output, such as a token written to a full

@@ -16,10 +16,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import warren.control.ContainerRule;
 import warren.control.Message;
-import warren.control.RefusedException;
 import warren.control.api.AgentClient;
 import warren.control.api.ContainerDetail;
-import warren.control.api.Route;
 import warren.control.api.Routes;
 import warren.control.api.SharedContainer;
 import warren.control.text.Printable;
@@ -56,13 +54,13 @@ final class ContainersCommand {
     private static List<Row> rows(AgentClient agent) throws IOException {
         List<ContainerDetail> containers = agent.call(Routes.CONTAINERS);
         Map<List<String>, String> rules = new HashMap<>();
-        for (ContainerRule rule : listIfKnown(agent, Routes.RULES)) {
+        for (ContainerRule rule : agent.call(Routes.RULES)) {
             rules.put(
                     List.of(rule.nodeId(), rule.address()),
                     Objects.requireNonNullElse(rule.allow(), "?"));
         }
         Map<List<String>, List<SharedContainer>> shared =
-                listIfKnown(agent, Routes.SHARED).stream()
+                agent.call(Routes.SHARED).stream()
                         .collect(Collectors.groupingBy(it -> List.of(it.nodeId(), it.address())));
         List<Row> rows = new ArrayList<>();
         for (ContainerDetail each : containers) {
@@ -70,19 +68,6 @@ final class ContainersCommand {
             rows.add(new Row(each, rules.get(key), shared.getOrDefault(key, List.of())));
         }
         return rows;
-    }
-
-    /// Empty if the agent is older than the route.
-    private static <T> List<T> listIfKnown(AgentClient agent, Route<Route.Empty, List<T>> route)
-            throws IOException {
-        try {
-            return agent.call(route);
-        } catch (RefusedException e) {
-            if (!AgentClient.isUnknownRoute(e)) {
-                throw e;
-            }
-            return List.of();
-        }
     }
 
     private static String json(List<Row> rows) {

@@ -86,7 +86,7 @@ final class EntryPointWarnings {
                                         + " its `warren invite` into `warren join -` on those nodes"));
             }
         } catch (IOException _) {
-            // The agent runs an earlier release, or the command itself reports the failure.
+            // The command itself reports the failure.
         }
     }
 

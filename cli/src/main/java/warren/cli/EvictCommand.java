@@ -80,7 +80,7 @@ final class EvictCommand {
         List<NodeRef> forgotten;
         try {
             forgotten = console.agent().call(Routes.FORGOTTEN_NODES);
-        } catch (IOException _) { // earlier agents lack the route, and the eviction has succeeded
+        } catch (IOException _) { // the eviction has succeeded
             return;
         }
         if (!forgotten.isEmpty()) {

@@ -39,7 +39,7 @@ final class ForgetCommand {
                             : "give either NODE or --dead-for, not both");
         }
         boolean ifNeeded = arguments.has(Option.IF_NEEDED);
-        // For one node, scripts expect one object, and older agents have this route.
+        // For one node, scripts expect one object.
         if (nodes.size() == 1 && !ifNeeded) {
             var outcome = console.agent().call(Routes.FORGET, new NodeRequest(nodes.getFirst()));
             console.out()
@@ -57,7 +57,7 @@ final class ForgetCommand {
         List<NodeRef> forgotten;
         String json;
         if (ifNeeded) {
-            var outcome = console.callFor(Option.IF_NEEDED, Routes.FORGET_IF_NEEDED, request);
+            var outcome = console.agent().call(Routes.FORGET_IF_NEEDED, request);
             forgotten = outcome.get().nodes();
             json = outcome.jsonText();
         } else {

@@ -19,7 +19,7 @@ final class IfNeeded {
             Q request)
             throws IOException {
         return arguments.has(Option.IF_NEEDED)
-                ? console.callFor(Option.IF_NEEDED, ifNeeded, request)
+                ? console.agent().call(ifNeeded, request)
                 : Outcome.changed(console.agent().call(strict, request));
     }
 }

@@ -70,16 +70,16 @@ final class InitCommand {
         Duration lifetime = lifetime(arguments);
         Outcome<Membership> outcome =
                 secretFile != null
-                        ? console.callFor(
-                                Option.SECRET_FILE,
-                                Routes.INIT_WITH_EXPIRING_SECRET,
-                                new SecretInitRequest(
-                                        request,
-                                        new TokenSource(console).readSecret(secretFile),
-                                        lifetime != null && arguments.has(ROTATE_AFTER)
-                                                ? lifetime.toSeconds()
-                                                : null,
-                                        lifetime == null))
+                        ? console.agent()
+                                .call(
+                                        Routes.INIT_WITH_EXPIRING_SECRET,
+                                        new SecretInitRequest(
+                                                request,
+                                                new TokenSource(console).readSecret(secretFile),
+                                                lifetime != null && arguments.has(ROTATE_AFTER)
+                                                        ? lifetime.toSeconds()
+                                                        : null,
+                                                lifetime == null))
                         : IfNeeded.call(
                                 arguments, console, Routes.INIT, Routes.INIT_IF_NEEDED, request);
         if (arguments.has(Option.JSON)) {

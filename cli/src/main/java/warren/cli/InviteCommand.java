@@ -72,10 +72,10 @@ final class InviteCommand {
                                 .call(
                                         Routes.CREATE_INVITATION,
                                         new InviteRequest(ttl.toSeconds(), uses))
-                        : console.callFor(
-                                DIAL,
-                                Routes.CREATE_DIALED_INVITATION,
-                                new DialRequest(dial, ttl.toSeconds()));
+                        : console.agent()
+                                .call(
+                                        Routes.CREATE_DIALED_INVITATION,
+                                        new DialRequest(dial, ttl.toSeconds()));
         if (arguments.has(Option.JSON)) {
             out.println(detail.jsonText());
             return;

@@ -155,18 +155,18 @@ final class JoinCommand {
     private static Outcome<Membership> attempt(
             JoinOptions request, Arguments arguments, Console console) throws IOException {
         if (arguments.has(Option.SECRET_FILE)) {
-            return console.callFor(Option.SECRET_FILE, Routes.JOIN_WITH_SECRET, request);
+            return console.agent().call(Routes.JOIN_WITH_SECRET, request);
         }
         if (arguments.has(Option.IF_NEEDED)) {
-            return console.callFor(Option.IF_NEEDED, Routes.JOIN_IF_NEEDED, request);
+            return console.agent().call(Routes.JOIN_IF_NEEDED, request);
         }
         Long seconds = request.forgetAfterSeconds();
         return seconds == null
                 ? console.agent().call(Routes.JOIN, request.join())
-                : console.callFor(
-                        EPHEMERAL,
-                        Routes.JOIN_EPHEMERAL,
-                        new EphemeralJoinRequest(request.join(), seconds));
+                : console.agent()
+                        .call(
+                                Routes.JOIN_EPHEMERAL,
+                                new EphemeralJoinRequest(request.join(), seconds));
     }
 
     /// What to tell the user after Ctrl-C. The agent continues the join without the command.

@@ -11,8 +11,6 @@ import warren.control.DeviceStatus;
 import warren.control.InvitationStatus;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
-import warren.control.RefusedException;
-import warren.control.api.AgentClient;
 import warren.control.api.CancellationReport;
 import warren.control.api.Outcome;
 import warren.control.api.Remedy;
@@ -57,7 +55,7 @@ final class LeaveCommand {
         if (endedJoin) {
             outcome = Outcome.changed(leaveAfterCancelledJoin(request, console));
         } else if (arguments.has(Option.IF_NEEDED)) {
-            outcome = console.callFor(Option.IF_NEEDED, Routes.LEAVE_IF_NEEDED, request);
+            outcome = console.agent().call(Routes.LEAVE_IF_NEEDED, request);
         } else {
             outcome = console.agent().call(Routes.LEAVE, request);
         }
@@ -89,16 +87,7 @@ final class LeaveCommand {
     /// Succeeds also if the join had not yet made this machine a node.
     private static Membership leaveAfterCancelledJoin(LeaveRequest request, Console console)
             throws IOException {
-        try {
-            return console.agent().call(Routes.LEAVE_IF_NEEDED, request).get();
-        } catch (RefusedException e) {
-            if (!AgentClient.isUnknownRoute(e)) {
-                throw e;
-            }
-            return console.client().status().node() == null
-                    ? Removal.NO_MEMBERSHIP
-                    : console.agent().call(Routes.LEAVE, request).get();
-        }
+        return console.agent().call(Routes.LEAVE_IF_NEEDED, request).get();
     }
 
     private static String deviceNames(Console console) {

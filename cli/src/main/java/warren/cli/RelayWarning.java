@@ -28,7 +28,7 @@ final class RelayWarning {
                                 "keep or add a member with a public address and an open relay port"));
             }
         } catch (IOException _) {
-            // The agent runs an earlier release, or the command itself reports the failure.
+            // The command itself reports the failure.
         }
     }
 

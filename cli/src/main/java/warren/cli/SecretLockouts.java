@@ -48,9 +48,7 @@ final class SecretLockouts {
     private static List<LaggingNode> lagging(Console console) {
         try {
             return console.client().laggingNodes();
-        } catch (
-                IOException
-                        _) { // earlier agents lack the route; a warning must not fail the command
+        } catch (IOException _) { // a warning must not fail the command
             return List.of();
         }
     }

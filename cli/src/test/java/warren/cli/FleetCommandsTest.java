@@ -65,10 +65,8 @@ final class FleetCommandsTest {
     }
 
     @Test
-    void anOlderAgentDoesNotJoinAsAPermanentNode() {
-        assertTrue(
-                run(Exit.FAILED, "join FILE --ephemeral --wait 1m")
-                        .contains("too old for --ephemeral"));
+    void aRefusedEphemeralJoinIsNotRepeatedAsAPermanentOne() {
+        run(Exit.FAILED, "join FILE --ephemeral --wait 1m");
         assertFalse(wasRequested("/v1/join", ""));
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,34 +9,13 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.DockerNetwork;
 import warren.control.Membership;
 import warren.control.api.Outcome;
 
-/// Options that older agents lack, and the JSON field `changed`.
+/// The options for unattended use, and the JSON field `changed`.
 final class NewOptionsTest extends FakeAgentFixture {
-
-    @ParameterizedTest
-    @CsvSource({
-        "init, --secret-file -",
-        "join --via a, --secret-file -",
-        "invite, --dial a",
-        "init, --if-needed",
-        "join -, --if-needed",
-        "leave, --if-needed",
-        "forget a, --if-needed",
-        "network remove a, --if-needed",
-        "device add a, --if-needed",
-        "device remove a, --if-needed"
-    })
-    void anOlderAgentIsNamedAsTheCause(String command, String option) {
-        run(Exit.FAILED, command + " " + option);
-        String error = err.toString(UTF_8);
-        assertTrue(error.contains("too old for " + option.split(" ", -1)[0]), error);
-        assertEquals(1, agent.requests().stream().filter(it -> it.startsWith("POST")).count());
-    }
 
     @Test
     void jsonSaysWhetherAnythingChanged() {

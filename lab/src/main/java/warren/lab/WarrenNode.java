@@ -80,11 +80,10 @@ public final class WarrenNode {
     }
 
     /// Like [#upgrade], but also waits until the agent has replaced the tunnel's process. That
-    /// happens seconds later, and deletes the containers' routes for a moment. Release 3e15212 has
-    /// no build ID, and keeps any tunnel.
+    /// happens seconds later, and deletes the containers' routes for a moment.
     public void upgradeWithTunnel(String newLauncher) {
         upgrade(newLauncher);
-        String replaced = "! test -e \"$1\" || grep -qFf \"$1\" /run/warren/tunnel.build";
+        String replaced = "grep -qFf \"$1\" /run/warren/tunnel.build";
         String buildFile = newLauncher.replaceFirst("bin/warren$", "build");
         Await.until(
                 "the tunnel runs the agent's build",

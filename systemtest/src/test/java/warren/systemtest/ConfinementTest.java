@@ -141,19 +141,18 @@ final class ConfinementTest {
         assertEquals(List.of(), privileges(blocked));
     }
 
-    /// The systemd unit of that release does not let the agent signal other users' processes.
     @Test
     @Order(5)
     @Tag("long")
-    void anEarlierAgentWithoutCapKillReplacesThemAndViceVersa() {
+    void theLastReleaseReplacesThemAndViceVersa() {
         String old = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
-        replaceAll(wrapped("setpriv --bounding-set -kill", entry.machine(), old), old);
-        replaceAll(Dist.launcher(), Dist.launcher());
+        replaceAll(old);
+        replaceAll(Dist.launcher());
         assertConfined();
     }
 
-    private static void replaceAll(String command, String launcher) {
-        entry.upgrade(command);
+    private static void replaceAll(String launcher) {
+        entry.upgrade(launcher);
         String build = launcher.replaceFirst("bin/warren$", "build");
         String current = "cd /run/warren; cat *.build */build | grep -Ff '" + build + "' | wc -l";
         entry.await("all four are replaced", _ -> entry.machine().sh(current).equals("4\n"));

@@ -2,8 +2,6 @@
 package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -11,10 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.control.ControlClient;
 import warren.control.DeviceRequest;
-import warren.control.WhyRequest;
-import warren.lab.Await;
 import warren.lab.Docker;
-import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.Laptop;
 import warren.lab.Nat;
@@ -59,40 +54,6 @@ final class DevicePathsTest {
             assertTrue(
                     gateway.ask(ControlClient::peers).stream()
                             .anyMatch(it -> it.path().equals("relayed by hub")));
-        }
-    }
-
-    @Test
-    void theOtherNodeMayBeOldAndARollbackOfTheGatewayEndsAccess() {
-        String old = Fixtures.path("old-release", "110ed4d3");
-        try (Lan lan = new Lan()) {
-            WarrenNode gateway = Dist.node(lan, "gateway", 1);
-            WarrenNode other = new WarrenNode(lan.machine("other", 2), old);
-            Laptop laptop = new Laptop(lan.machine("laptop", 3));
-            gateway.init();
-            other.join(gateway);
-            Docker docker = start(other);
-            laptop.up(add(gateway));
-            assertDownloads(laptop, docker);
-            other.await(
-                    "its `why` finds the device",
-                    agent -> agent.why(new WhyRequest("db", "laptop")).good());
-            String address = gateway.ask(ControlClient::devices).getFirst().address();
-
-            gateway.upgrade(old);
-            Await.until(
-                    "the port is closed",
-                    () ->
-                            !gateway.machine()
-                                    .sh("ss -Hlun; ip link")
-                                    .matches("(?s).*(:51823|wrdev).*"));
-            assertFalse(laptop.reaches(docker.address("db", "warren")));
-            gateway.container("local", null);
-            assertNotEquals(
-                    address, gateway.ask(ControlClient::status).containers().getFirst().address());
-
-            gateway.upgrade(Dist.launcher());
-            assertDownloads(laptop, docker);
         }
     }
 

@@ -6,32 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 import warren.lab.Docker;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
-/// Containers with and without a local subnet, under the agent of either release.
+/// Containers that either release has attached, under the agent of either release.
 @Tag("root")
 @Tag("long")
 @Tag("docker")
-@Tag("scalable")
 final class DockerRollbackTest {
 
     @AutoClose private final Lan lan = new Lan();
     private WarrenNode node;
     private Docker docker;
 
-    static List<String> releases() {
-        return Variants.of(List.of("110ed4d3", "44c7da73"));
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void containersSurviveAnUpgradeAndARollback(String release) {
-        String old = Fixtures.path("old-release", release);
+    @Test
+    void containersSurviveAnUpgradeAndARollback() {
+        String old = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
         node = new WarrenNode(lan.machine("a", 1), old);
         docker = new Docker(node.machine());
         docker.start();

@@ -13,7 +13,7 @@ import warren.lab.Laptop;
 import warren.lab.Office;
 import warren.lab.WarrenNode;
 
-/// WebSocket, devices and access rules, with 44c7da73 or the current build at each end.
+/// WebSocket, devices and access rules, with the last release or this build at each end.
 ///
 ///     blocked (web, guest) ─ office with only HTTPS ─ entry (db, open) ─ laptop
 @Tag("root")
@@ -23,7 +23,7 @@ final class EntryPointUpgradeTest {
     private static final String WEB = "10.100.0.3";
     private static final String OPEN = "10.100.0.4";
 
-    private final String old = Fixtures.path("old-release", "44c7da73");
+    private final String old = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
     @AutoClose private final Lan internet = new Lan();
     @AutoClose private final Office office = Office.on(internet, 1);
     private final WarrenNode entry = new WarrenNode(internet.machine("entry", 1), old);

@@ -12,18 +12,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
 import warren.control.PeerStatus;
-import warren.control.Status;
 import warren.lab.Command;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
-import warren.lab.Machine;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 
-/// An ephemeral node beside a permanent one and a node on 44c7da73, which does not know ephemeral
-/// nodes. Each node has a container `c`.
+/// An ephemeral node beside a permanent one and a node on the last release.
+/// Each node has a container `c`.
 @Tag("root")
 @Tag("long")
 @Scenario
@@ -41,7 +38,9 @@ final class EphemeralNodesTest {
     static void createNodes() {
         lan = new Lan();
         server = Dist.node(lan, "server", 1);
-        old = new WarrenNode(lan.machine("old", 2), Fixtures.path("old-release", "44c7da73"));
+        old =
+                new WarrenNode(
+                        lan.machine("old", 2), Fixtures.path("old-release", Fixtures.LAST_RELEASE));
         runner = Dist.node(lan, "runner", RUNNER_HOST);
         server.init();
         old.join(server);
@@ -67,24 +66,6 @@ final class EphemeralNodesTest {
     }
 
     @Test
-    @Order(1)
-    void theOptionFailsAgainstAnOlderAgent() {
-        Machine machine = lan.machine("stale", 4);
-        WarrenNode stale = new WarrenNode(machine, Fixtures.path("old-release", "44c7da73"));
-        stale.startAgent();
-
-        Command.Result result =
-                machine.runWithInput(
-                        server.invitation(), Dist.launcher(), "join", "-", "--ephemeral");
-
-        assertTrue(
-                result.exit() == 1 && result.err().contains("too old for --ephemeral"),
-                result::toString);
-        assertEquals(Status.State.UNINITIALISED, stale.ask(ControlClient::status).state());
-        stale.stopAgent("TERM");
-    }
-
-    @Test
     @Order(2)
     void joinsThroughTheOlderNode() {
         runner.startAgent();
@@ -97,7 +78,6 @@ final class EphemeralNodesTest {
         assertTrue(server.warren("peers").orFail().out().contains("alive (ephemeral)"));
     }
 
-    /// Only the older node's container uses the tunnel, and that node cannot postpone the expiry.
     @Test
     @Order(3)
     void aStoppedAgentDoesNotExpireTheNode() throws InterruptedException {

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.ControlClient;
 import warren.control.TrustRequest;
 import warren.lab.Await;
-import warren.lab.Capture;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.Machine;
@@ -401,25 +400,10 @@ final class FastPathTest {
     }
 
     @Test
-    @Order(8)
-    void staleMapsDoNothingAfterADowngrade() {
-        awaitPaths("vxlan");
-        a.upgradeWithTunnel(Fixtures.path("old-release", "110ed4d3"));
-        a.warren("trust", LAN, "--remove").orFail();
-        assertTrue(a.machine().sh("tc filter show dev eth0 ingress").contains("wr_lan"));
-
-        Capture plaintext = new Capture(lan, "udp port 4789 and udp[8] = 8 and src host 10.9.0.1");
-        a.awaitPing("ca", CB);
-        long forwarded = forwarded(a);
-        a.assertReaches("ca", CZ);
-
-        assertEquals(24, plaintext.stop(_ -> true).length, "the capture holds packets");
-        assertEquals(forwarded + 2, forwarded(a));
-    }
-
-    @Test
     @Order(9)
     void anUpgradeKeepsAConnectionToAPublishedPort() {
+        a.upgradeWithTunnel(Fixtures.path("old-release", Fixtures.LAST_RELEASE));
+        a.awaitPing("ca", CB);
         String request =
                 "exec 3<>/dev/tcp/10.9.0.1/8080; echo connected; until [ -e /run/go ]; do sleep 0.1; done; printf 'GET /file HTTP/1.0\\r\\n\\r\\n' >&3; tail -n 1 <&3";
         Running client =

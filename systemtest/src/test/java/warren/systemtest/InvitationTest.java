@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import warren.control.ControlClient;
 import warren.lab.Await;
 import warren.lab.Command;
-import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.Running;
@@ -83,20 +82,6 @@ final class InvitationTest {
         issuer.stopAgent("TERM");
         CloudInitFile.awaitSuccess(example.start(first));
         assertEquals(id, first.json("status").at("/node/id"));
-    }
-
-    @Test
-    void aReleaseWithoutInvitationsGivesClearErrors() {
-        String old = Fixtures.path("old-release", "3e15212");
-        issuer.upgrade(old);
-        assertFails("a release without invitations", join(first));
-        assertFails("version", issuer.machine().run(Dist.launcher(), "invite"));
-        first.upgrade(old);
-        assertFails("another version", join(first));
-
-        issuer.upgrade(Dist.launcher());
-        first.upgrade(Dist.launcher());
-        join(first).orFail();
     }
 
     @Test

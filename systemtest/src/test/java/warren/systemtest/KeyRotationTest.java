@@ -3,20 +3,15 @@ package warren.systemtest;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import warren.control.ControlClient;
-import warren.lab.Fixtures;
 import warren.lab.KeyRotations;
-import warren.lab.Lan;
 import warren.lab.Traffic;
 import warren.lab.TwoSites;
 import warren.lab.TwoSites.Route;
@@ -52,38 +47,6 @@ final class KeyRotationTest {
         down.startAgent();
         sites.awaitConnected();
         sites.nodes().forEach(WarrenNode::awaitHealthy);
-    }
-
-    @Test
-    void rotationWaitsUntilAnOldMemberIsUpgraded() {
-        try (Lan lan = new Lan()) {
-            WarrenNode a = Dist.node(lan, "a", 1);
-            WarrenNode old =
-                    new WarrenNode(
-                            lan.machine("legacy", 2), Fixtures.path("old-release", "3e15212"));
-            a.init();
-            old.join(a);
-            Interruption.containers(a, old);
-            String before = key(a);
-
-            a.ask(ControlClient::rotateKey);
-            a.await(
-                    "it names the old member",
-                    agent -> String.valueOf(agent.key().waiting()).contains("legacy"));
-            String status = a.warren("status").out();
-            assertTrue(status.contains(a.ask(ControlClient::key).waiting()), status);
-            assertEquals(List.of(), new SteadyPing(a, "ca", NodeGroup.address(old)).unanswered());
-            assertEquals(before, key(a));
-
-            old.upgrade(Dist.launcher());
-            a.await(
-                    "the rotation completes",
-                    agent -> !agent.key().publicKey().equals(before) && !agent.key().rotating());
-            String oldKey = key(old);
-            old.warren("key", "rotate").orFail();
-            assertNotEquals(oldKey, key(old));
-            a.awaitPing("ca", NodeGroup.address(old));
-        }
     }
 
     private static String key(WarrenNode node) {

@@ -13,7 +13,7 @@ import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
-/// The one upgrade that every run checks. [MixedVersionsTest] has older releases and rollbacks.
+/// The one upgrade that every run checks. [MixedVersionsTest] has rotations and rollbacks.
 @Tag("root")
 final class LastReleaseUpgradeTest {
     private static final String WEB = "10.100.0.2";

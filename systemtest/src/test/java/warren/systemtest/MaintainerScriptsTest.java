@@ -131,46 +131,6 @@ final class MaintainerScriptsTest {
         assertFalse(host.succeeds("test", "-e", "/opt/cni"));
     }
 
-    /// Release 110ed4d3 created the directories at every start.
-    private void installEarlierRelease() {
-        install();
-        host.sh(
-                """
-                sed -i 's|mkdir -p [^\\x27]*|mkdir -p /etc/cni/net.d /opt/cni/bin /usr/lib/cni /usr/libexec/cni|' %s
-                systemctl restart warren.service
-                """
-                        .formatted(UNIT));
-    }
-
-    @Test
-    void anUpgradeRemovesTheEmptyPluginDirectoriesOfAnEarlierRelease() {
-        installEarlierRelease();
-        host.sh("touch /usr/lib/cni/bridge");
-        install();
-        assertEquals("/usr/lib/cni", pluginDirectories());
-    }
-
-    @Test
-    void anUpgradeRemovesFedorasDirectoryFromDebianIfItHasOnlyWarrensLinks() {
-        installEarlierRelease();
-        host.sh(
-                """
-                touch /usr/lib/cni/portmap
-                ln -s /usr/lib/cni/portmap /usr/libexec/cni
-                for directory in /opt/cni/bin /usr/libexec/cni; do ln -s /usr/lib/warren/lib/cni $directory/warren; done
-                """);
-        install();
-        assertEquals("/opt/cni/bin /usr/lib/cni", pluginDirectories());
-    }
-
-    @Test
-    void anUpgradeKeepsDirectoriesWithOtherPlugins() {
-        installEarlierRelease();
-        host.sh("touch /opt/cni/bin/bridge /usr/libexec/cni/portmap");
-        install();
-        host.sh("ls /opt/cni/bin/bridge /usr/libexec/cni/portmap");
-    }
-
     /// A copy inherits its directory's SELinux label, and systemd does not execute `lib_t`.
     @Test
     void theTarballRelabelsItsFilesBeforeTheServiceStarts() {

@@ -19,7 +19,7 @@ import warren.lab.WarrenNode;
 final class OldCluster implements AutoCloseable {
     static final String ON_A = "10.100.0.2";
 
-    /// In the last quarter, which commit 4000774 did not reserve for isolated networks.
+    /// In an isolated network.
     static final String ON_B = "10.100.200.2";
 
     static final String ON_C = "10.100.0.4";

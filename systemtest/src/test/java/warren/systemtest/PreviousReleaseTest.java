@@ -22,7 +22,7 @@ final class PreviousReleaseTest {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";
 
-    private final String previous = Fixtures.path("old-release", "82335dca");
+    private final String previous = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
 
     @AutoClose private final Lan lan = new Lan();
     private final WarrenNode a = new WarrenNode(lan.machine("a", 1), previous);

@@ -11,21 +11,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.Nat;
 import warren.lab.WarrenNode;
 
-/// An upgraded agent replaces the tunnel and relay of earlier releases, under traffic. Nodes `a`
+/// An upgraded agent replaces the tunnel and relay of the last release, under traffic. Nodes `a`
 /// and `b` are behind symmetric NATs, and `c` relays for them. The test prints each outage.
 @Tag("root")
 @Tag("long")
 final class ProcessReplacementTest {
     private static final int TUNNEL = 51820;
     private static final int RELAY = 51822;
-    private static final String NO_HOLDER = "cannot find the process that has locked";
 
     @AutoClose private final Lan internet = new Lan();
     @AutoClose private final Lan home = new Lan(1);
@@ -49,9 +47,10 @@ final class ProcessReplacementTest {
 
     @Test
     void replacesEachOutdatedProcessOnce() {
-        WarrenNode a = new WarrenNode(home.machine("a", 2), release("3e15212"));
-        WarrenNode b = new WarrenNode(office.machine("b", 2), release("110ed4d3"));
-        WarrenNode c = new WarrenNode(internet.machine("c", 3), release("3e15212"));
+        String previous = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
+        WarrenNode a = new WarrenNode(home.machine("a", 2), previous);
+        WarrenNode b = new WarrenNode(office.machine("b", 2), previous);
+        WarrenNode c = new WarrenNode(internet.machine("c", 3), previous);
         Nat.SYMMETRIC.between(home, internet, 11);
         Nat.SYMMETRIC.between(office, internet, 12);
         c.init();
@@ -62,8 +61,9 @@ final class ProcessReplacementTest {
         Interruption.assertRecovers(a, b, "receiver's tunnel", () -> upgrade(b, TUNNEL));
         Interruption.assertRecovers(a, b, "sender's tunnel", () -> upgrade(a, TUNNEL));
         Interruption.assertRecovers(a, b, "relay", () -> upgrade(c, RELAY, TUNNEL));
-        Interruption.assertRecovers(a, b, "relay, rolled back", () -> rollBack(c));
-        Interruption.assertRecovers(a, b, "relay of 110ed4d3", () -> upgrade(c, RELAY, TUNNEL));
+        Interruption.assertRecovers(
+                a, b, "relay, rolled back", () -> run(c, previous, RELAY, TUNNEL));
+        Interruption.assertRecovers(a, b, "relay, upgraded again", () -> upgrade(c, RELAY, TUNNEL));
 
         String build = builds(a, "tunnel.build").getFirst();
         Await.until(
@@ -90,29 +90,8 @@ final class ProcessReplacementTest {
                 .toList();
     }
 
-    private static String release(String name) {
-        return Fixtures.path("old-release", name);
-    }
-
     private static void upgrade(WarrenNode node, Integer... ports) {
         run(node, Dist.launcher(), ports);
-    }
-
-    /// 110ed4d3 looks its relay up in `/proc/locks`, which skips entries while other programs take
-    /// locks. It then reports the failure and waits five minutes, unless it is restarted.
-    private static void rollBack(WarrenNode node) {
-        String relay = process(node, RELAY);
-        run(node, release("110ed4d3"), TUNNEL);
-        Await.until(
-                "110ed4d3 has replaced the relay",
-                Await.TIMEOUT,
-                () -> {
-                    if (node.ask(ControlClient::status).problems().toString().contains(NO_HOLDER)) {
-                        node.upgrade(release("110ed4d3"));
-                    }
-                    return !List.of("", relay).contains(process(node, RELAY));
-                },
-                node::log);
     }
 
     /// Restarts the agent from `launcher`, and waits until it has replaced the ports' processes.

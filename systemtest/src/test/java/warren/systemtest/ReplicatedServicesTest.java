@@ -19,10 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
 import warren.lab.Await;
 import warren.lab.Docker;
-import warren.lab.Fixtures;
 import warren.lab.Scenario;
 import warren.lab.StandInImages;
 
@@ -290,29 +288,6 @@ final class ReplicatedServicesTest {
         serve(host, name, name, 80, "--network front");
         stack.awaitRoute(name, Set.of(name));
         run(host, "docker rm --force " + name);
-    }
-
-    @Test
-    @Order(9)
-    void anOlderReleaseKeepsWorkingAndSharesNothing() {
-        stack.c.upgrade(Fixtures.path("old-release", "44c7da73"));
-        Await.until(
-                "its containers leave the list",
-                () -> !run(a, DOCKER + " ps").matches("(?s).*(sole|sidecar).*"));
-        Await.until(
-                "it reaches a replica by name",
-                () -> c.exec("sole", "wget", "-qO-", "app").out().contains("served by"));
-        assertEquals(
-                2,
-                stack.c.ask(ControlClient::containers).stream()
-                        .filter(
-                                it ->
-                                        it.name().startsWith("shop-app")
-                                                && it.network().equals("front")
-                                                && it.state().equals("running"))
-                        .count());
-        stack.c.upgrade(Dist.launcher());
-        stack.awaitRoute("sidecar", Set.of("sidecar"));
     }
 
     /// Docker starts the containers before the agent has subscribed to its events again.

@@ -12,7 +12,7 @@ import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
-/// Scheduled secret rotation with real processes, one of them from commit 3e15212.
+/// Scheduled secret rotation with real processes, one of them from the last release.
 @Tag("root")
 @Tag("long")
 final class ScheduledSecretTest {
@@ -23,7 +23,8 @@ final class ScheduledSecretTest {
         WarrenNode a = Dist.node(lan, "a", 1);
         WarrenNode b = Dist.node(lan, "b", 2);
         WarrenNode old =
-                new WarrenNode(lan.machine("old", 3), Fixtures.path("old-release", "3e15212"));
+                new WarrenNode(
+                        lan.machine("old", 3), Fixtures.path("old-release", Fixtures.LAST_RELEASE));
         old.init();
         for (WarrenNode node : List.of(a, b)) {
             node.machine()

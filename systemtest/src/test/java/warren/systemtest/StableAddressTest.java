@@ -196,8 +196,7 @@ final class StableAddressTest {
                 Set.copyOf(
                         a.machine().sh("dig +short -p 61053 @127.0.0.1 " + NAME).lines().toList()));
         assertWhySucceeds();
-        assertTrue(
-                a.warren("why", "old", NAME).err().contains("stable names do not resolve there"));
+
         assertTrue(a.warren("why", "client", address + ":80").err().contains(NAME));
     }
 

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import warren.control.ControlClient;
 import warren.lab.Await;
 import warren.lab.Command;
-import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.Nat;
@@ -140,38 +139,6 @@ final class UnattendedClusterTest {
         }
         joins.forEach(CloudInitFile::awaitSuccess);
         issuer.awaitAlivePeers(count);
-    }
-
-    @Test
-    void theLastReleaseRefusesTheNewOptionsAndChangesNothing() {
-        String old = Fixtures.path("old-release", Fixtures.LAST_RELEASE);
-        WarrenNode member = new WarrenNode(internet.machine("old", 1), old);
-        WarrenNode current = Dist.node(internet, "current", 2);
-        String secret = current.warren("secret", "generate").orFail().out();
-        member.init();
-        current.startAgent();
-
-        for (String command :
-                List.of(
-                        "init --secret-file -",
-                        "join --secret-file - --via a",
-                        "invite --dial a",
-                        "leave --if-needed")) {
-            assertFails(
-                    "too old for --",
-                    member.machine()
-                            .runWithInput(
-                                    secret, (Dist.launcher() + " " + command).split(" ", -1)));
-        }
-        assertEquals(List.of(), member.ask(ControlClient::invitations));
-        assertFails(
-                "an earlier release",
-                current.warrenReading(secret, "join", "--secret-file", "-", "--via", "10.9.0.1"));
-
-        current.warren("init").orFail();
-        member.machine().run(Dist.launcher(), "leave", "--json").orFail();
-        String dialed = current.warren("invite", "--dial", "10.9.0.1").orFail().out();
-        assertFails("another version", member.warrenReading(dialed, "join", "-"));
     }
 
     private static List<WarrenNode> hosts(Lan lan, int count) {

@@ -168,31 +168,6 @@ final class VxlanTest {
         assertEquals("1", a.machine().sh("sysctl -n net.ipv4.conf.all.rp_filter").strip());
     }
 
-    /// Newer kernels also send from the last port of the range, and peers drop 1024 as
-    /// unprivileged.
-    @Test
-    @Tag("long")
-    void aDeviceWithTheSourcePortsOfTheLastReleaseIsReplaced() {
-        String settings =
-                "address %s type vxlan id %s".formatted(device("link/ether"), device("vxlan id"));
-        a.stopAgent("TERM");
-        a.machine()
-                .sh(
-                        """
-                        ip link delete wrvx
-                        ip link add wrvx %s dstport 4789 srcport 512 1024 nolearning
-                        ip link set wrvx alias warren up
-                        """
-                                .formatted(settings));
-        a.startAgent();
-        Await.until(
-                "the device is replaced",
-                () -> a.machine().run("ip", "-d", "link").out().contains("srcport 512 1023"));
-        awaitPath(a, "b", "vxlan");
-        awaitPath(b, "a", "vxlan");
-        a.awaitPing("ca", CB);
-    }
-
     /// The fail-closed filter must remove its mark, or the host's routing rules would see it. The
     /// host's own packets take the normal path.
     @Test

@@ -127,7 +127,8 @@ final class WebSocketTest {
         second = new WarrenNode(campus.machine("second", 2), Dist.launcher());
         WarrenNode old =
                 new WarrenNode(
-                        internet.machine("old", 3), Fixtures.path("old-release", "110ed4d3"));
+                        internet.machine("old", 3),
+                        Fixtures.path("old-release", Fixtures.LAST_RELEASE));
         old.join(entry);
         old.container("c", "10.100.0.5");
 

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import warren.tunnel.files.StandbyFiles;
 
 /// Lets a new tunnel or relay start its JVM while the old one still carries traffic.
 ///
@@ -19,6 +18,9 @@ import warren.tunnel.files.StandbyFiles;
 /// @param file unique, so that a process left waiting by an earlier agent never takes over
 public record Standby(Path file) {
     public static final String VARIABLE = "WARREN_STANDBY";
+    /// A replacement that has waited this long deletes its file itself, and exits.
+    private static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(1);
+
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(2);
 
@@ -28,7 +30,7 @@ public record Standby(Path file) {
 
     /// @param directory one that both processes can write
     public static Standby in(Path directory) {
-        return new Standby(directory.resolve(StandbyFiles.PREFIX + UUID.randomUUID()));
+        return new Standby(directory.resolve(".standby-" + UUID.randomUUID()));
     }
 
     /// To add to the new process's environment.
@@ -55,7 +57,7 @@ public record Standby(Path file) {
     void await(Condition isFree) throws IOException {
         Files.write(file, new byte[0]);
         try {
-            await(() -> !isWaiting(), StandbyFiles.TIMEOUT, "the agent did not hand over");
+            await(() -> !isWaiting(), RELEASE_TIMEOUT, "the agent did not hand over");
         } finally {
             release();
         }

@@ -13,9 +13,6 @@ import java.nio.ByteOrder;
 /// @param relay the socket for probes at the relay's port; 0 if there is none
 /// @param magic the first four bytes of every probe and key notice
 public record ProbePorts(int tunnel, int relay, int magic) {
-    /// For the settings of an earlier release, which leave the translation to nftables.
-    static final ProbePorts NONE = new ProbePorts(0, 0, 0);
-
     private static final ValueLayout.OfInt FIRST_BYTES =
             ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 

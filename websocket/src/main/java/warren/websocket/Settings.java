@@ -69,7 +69,7 @@ public record Settings(
             return new Settings(
                     Integer.parseInt(required(all, "tunnel-port")),
                     Integer.parseInt(required(all, "relay-port")),
-                    all.containsKey("probe-port") ? probes(all) : ProbePorts.NONE,
+                    probes(all),
                     all.containsKey("address") ? server(all) : null,
                     entries(all),
                     new ProxySettings(required(all, "proxy"), required(all, "no-proxy")),

@@ -80,13 +80,13 @@ public final class WebSocketProcess {
 
     private static void follow(SettingsWatch watch, Transport transport, LoopbackPort port) {
         try (watch) {
-            while (watch.awaitChange()) {
+            while (true) {
+                watch.awaitChange();
                 if (!transport.apply(settings(watch))) {
                     LOG.log(Level.INFO, "stopping: a port has changed");
                     return;
                 }
             }
-            LOG.log(Level.INFO, "stopping: a replacement takes over");
         } catch (NoSuchFileException _) {
             LOG.log(Level.INFO, "stopping: the settings were removed");
         } catch (IOException | InterruptedException e) {

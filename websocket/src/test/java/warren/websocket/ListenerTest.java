@@ -51,6 +51,7 @@ import warren.websocket.DialException.Kind;
 /// A real listener on loopback, with sockets in place of the tunnel, the relay and the agent.
 @Timeout(60)
 final class ListenerTest {
+    private static final ProbePorts NO_PROBES = new ProbePorts(0, 0, 0);
     private static final InetAddress LOCALHOST = InetAddress.getLoopbackAddress();
     private static final String PEM = SelfSigned.generate(List.of("127.0.0.1"));
 
@@ -88,7 +89,7 @@ final class ListenerTest {
     }
 
     private Settings settings(boolean plain) {
-        return settings(plain, ProbePorts.NONE);
+        return settings(plain, NO_PROBES);
     }
 
     private Settings settings(boolean plain, ProbePorts probes) {
@@ -205,7 +206,7 @@ final class ListenerTest {
                     new Settings(
                             own.getLocalPort(),
                             0,
-                            ProbePorts.NONE,
+                            NO_PROBES,
                             null,
                             Map.of(5L, List.of(url)),
                             ProxySettings.NONE,

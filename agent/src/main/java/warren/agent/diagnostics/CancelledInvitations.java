@@ -20,8 +20,7 @@ import warren.control.RefusedException;
 import warren.control.api.CancellationReport;
 import warren.control.api.CancelledInvitation;
 
-/// Asks all live members which of their invitations an eviction cancels. Members of earlier
-/// releases do not answer. Thread-safe; blocks.
+/// Asks all live members which of their invitations an eviction cancels. Thread-safe; blocks.
 ///
 /// @param local this node's answer for an evicted node
 record CancelledInvitations(

@@ -6,7 +6,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
 import warren.linux.conntrack.Connection;
 import warren.linux.conntrack.ConnectionTable;
 import warren.net.IpAddress;
@@ -19,19 +18,6 @@ import warren.net.IpPrefix;
 public record TrackedConnections(List<IpPrefix> overlay) {
     private static final Logger LOG = System.getLogger(TrackedConnections.class.getName());
     private static final int TCP = 6;
-
-    /// The ends of connections whose replies only conntrack can translate back. The ruleset
-    /// masquerades such connections, but earlier releases did not.
-    public List<IpAddress> translated() {
-        try (ConnectionTable table = ConnectionTable.open()) {
-            return table.find(it -> it.dnat() && !it.snat() && isInside(it)).stream()
-                    .flatMap(it -> Stream.of(it.initiator(), it.responder()))
-                    .toList();
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot read conntrack reason={0}", e.getMessage());
-            return List.of();
-        }
-    }
 
     /// Lets conntrack resume the TCP connections that have left the fast path. It has missed their
     /// packets, and would call the next ones invalid, which firewalls drop.

@@ -31,15 +31,8 @@ public interface Kernel extends AutoCloseable {
     /// The policy rules, in order for each family; none if the kernel lacks policy routing.
     List<RuleEntry> rules() throws IOException;
 
-    /// Whether a VXLAN device sends from ports 512 to 1023, as a new one does.
-    boolean hasPrivilegedSourcePorts(Link vxlan) throws IOException;
-
     /// Applies one change. Idempotent.
     void apply(Change change) throws IOException;
-
-    /// Removes the IPv6 policy rules that commit 4000774 added for each container. They would block
-    /// a later container with the same name and another address.
-    void removeObsoleteRules() throws IOException;
 
     /// A link's setting, or null if the link has no such setting, as without IPv6.
     @Nullable Integer setting(LinkSetting setting, String link) throws IOException;

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.NetlinkException;
@@ -27,7 +26,6 @@ import warren.net.IpAddress;
 
 /// The real network stack, of the namespace that the agent runs in.
 public final class NetlinkKernel implements Kernel {
-    private static final Set<Integer> OBSOLETE_PRIORITIES = Set.of(1, 5191, 5192);
 
     private final Rtnetlink rtnetlink;
 
@@ -47,25 +45,6 @@ public final class NetlinkKernel implements Kernel {
     @Override
     public @Nullable Link link(String name) throws IOException {
         return rtnetlink.link(name);
-    }
-
-    @Override
-    public boolean hasPrivilegedSourcePorts(Link vxlan) throws IOException {
-        return rtnetlink.hasPrivilegedSourcePorts(vxlan.index());
-    }
-
-    @Override
-    public void removeObsoleteRules() throws IOException {
-        for (RuleEntry entry : rules()) {
-            Rule rule = entry.rule();
-            if (rule.family() == Family.INET6
-                    && entry.protocol() == RtnetlinkConstants.RTPROT_WARREN
-                    && !PolicyRules.isOurs(entry)
-                    && OBSOLETE_PRIORITIES.contains(rule.priority())) {
-                rtnetlink.ruleDelete(
-                        Family.INET6, rule.priority(), RtnetlinkConstants.RTPROT_WARREN);
-            }
-        }
     }
 
     @Override

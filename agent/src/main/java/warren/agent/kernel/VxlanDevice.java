@@ -27,26 +27,9 @@ public final class VxlanDevice {
     public static void ensure(Kernel kernel, Snapshot snapshot, IpPrefix nodes, IpAddress node)
             throws IOException {
         Link present = find(snapshot);
-        if (present == null || !mac(node).equals(present.address())) {
-            replace(kernel, present, nodes, node);
+        if (present != null && mac(node).equals(present.address())) {
+            return;
         }
-    }
-
-    /// Replaces a device that an earlier release created with source ports up to 1024, which peers
-    /// drop. Its routes go with it, so call this right before setting them.
-    public static void upgrade(Kernel kernel, Snapshot snapshot, IpPrefix nodes, IpAddress node)
-            throws IOException {
-        Link present = find(snapshot);
-        if (present != null
-                && mac(node).equals(present.address())
-                && !kernel.hasPrivilegedSourcePorts(present)) {
-            replace(kernel, present, nodes, node);
-        }
-    }
-
-    private static void replace(
-            Kernel kernel, @Nullable Link present, IpPrefix nodes, IpAddress node)
-            throws IOException {
         if (present != null) {
             kernel.apply(new Change.DeleteLink(present.index()));
         }

@@ -61,7 +61,7 @@ final class JoinCause {
                     Remedy.of(
                             "use the same file as `warren init --secret-file` did on the first host"),
                     Remedy.of(
-                            "if the cluster has rotated its secret, or the member runs an earlier release,"
+                            "if the cluster has rotated its secret,"
                                     + " join with an invitation from `warren invite` on a member"));
 
     private final List<FailedDial> dials;
@@ -215,12 +215,7 @@ final class JoinCause {
                                             + " and put it in any template that holds the old one",
                                     "warren invite"),
                             Remedy.of("if the issuer has another address, add `--via HOST`"));
-            case CLOSED ->
-                    new Row(
-                            member + " closed the connection early",
-                            Remedy.of(
-                                    "try again with `--wait 1m`, because members of earlier releases close the connection when they are busy"),
-                            CHECK_MEMBER);
+            case CLOSED -> new Row(member + " closed the connection early", CHECK_MEMBER);
             case INVALID_REPLY ->
                     new Row(
                             "the server that answered does not behave like a member",

@@ -86,19 +86,13 @@ public final class KernelStep {
                 || !network.peers().equals(peers(map));
     }
 
-    /// @param before the state at the start of the pass
     /// @param tunnel the index of the tunnel's interface
     /// @return the state before these changes
-    Snapshot apply(NetworkMap map, int tunnel, Snapshot before, List<Diagnosis> found)
-            throws IOException {
-        vxlan.upgrade(before);
+    Snapshot apply(NetworkMap map, int tunnel, List<Diagnosis> found) throws IOException {
         Snapshot snapshot = kernel.snapshot();
         Link link = snapshot.link(tunnel);
         if (link == null) {
             throw new IOException("the tunnel's interface has just gone");
-        }
-        if (desired == null && map.cluster().network().flat()) {
-            kernel.removeObsoleteRules(); // once, after nftables has taken over from them
         }
 
         bridge = map.local().containers().isEmpty() ? null : DockerBridge.find(snapshot);

@@ -157,7 +157,7 @@ public final class Pass {
             if (failClosed.isStarting(tunnel.snapshot)) {
                 fastPath.withdrawInherited(); // the filters would drop what 0.3.0's programs send
             }
-            Snapshot links = routes.apply(applied, tunnel.index, before, found);
+            Snapshot links = routes.apply(applied, tunnel.index, found);
             fastPath.apply(applied, links, tunnel.index, failClosed.attached());
             peers.routed(applied);
         } else if (attached != null) {

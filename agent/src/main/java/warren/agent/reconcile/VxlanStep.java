@@ -149,13 +149,6 @@ public final class VxlanStep {
         return ready != before;
     }
 
-    /// See [VxlanDevice#upgrade].
-    void upgrade(Snapshot snapshot) throws IOException {
-        if (!near().isEmpty()) {
-            VxlanDevice.upgrade(kernel, snapshot, nodes, self);
-        }
-    }
-
     /// Returns why it failed, or null.
     private @Nullable Diagnosis create(Snapshot snapshot) {
         if (filter.missing().contains(NftFeature.FIB)) {

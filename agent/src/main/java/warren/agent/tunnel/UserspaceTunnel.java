@@ -213,7 +213,7 @@ public final class UserspaceTunnel implements Tunnel {
     public @Nullable TunnelCounters counters() {
         try {
             return new UapiClient(socket()).counters();
-        } catch (IOException _) { // not running, or an earlier release
+        } catch (IOException _) { // not running
             return null;
         }
     }
@@ -282,7 +282,7 @@ public final class UserspaceTunnel implements Tunnel {
                 renameTimestamps(previous, new X25519().publicKey(next));
             }
             return true;
-        } catch (IOException e) { // a process of an earlier release closes the connection
+        } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
                     "tunnel cannot keep its sessions across a key change reason={0}",

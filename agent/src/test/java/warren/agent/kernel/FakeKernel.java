@@ -42,11 +42,6 @@ public final class FakeKernel implements Kernel {
     private Consumer<NetworkEvent> listener = _ -> {};
 
     @Override
-    public boolean hasPrivilegedSourcePorts(Link vxlan) {
-        return true;
-    }
-
-    @Override
     public Link link(String name) {
         return links.stream().filter(it -> it.name().equals(name)).findFirst().orElse(null);
     }
@@ -334,7 +329,4 @@ public final class FakeKernel implements Kernel {
                 .findFirst()
                 .orElse("?");
     }
-
-    @Override
-    public void removeObsoleteRules() {}
 }

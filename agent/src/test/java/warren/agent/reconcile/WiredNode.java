@@ -356,7 +356,7 @@ final class WiredNode implements AutoCloseable {
                     }
                     fastPath.apply(
                             map.get(),
-                            routes.apply(map.get(), tun.index(), before, found),
+                            routes.apply(map.get(), tun.index(), found),
                             tun.index(),
                             failClosed.attached());
                     assertEquals(List.of(), found);

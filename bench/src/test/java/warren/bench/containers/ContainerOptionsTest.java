@@ -10,8 +10,8 @@ class ContainerOptionsTest {
     @Test
     void aComparisonOfBuildsRefusesSeveralRowsAndRounds() {
         assertEquals(
-                "542508b9",
-                ContainerOptions.parse("--against", "542508b9", "--rows", "3").against());
+                "82335dca",
+                ContainerOptions.parse("--against", "82335dca", "--rows", "3").against());
         assertEquals("--against compares only one row", refusal("--rows", "3,4"));
         assertEquals("--against cannot be combined with --rounds", refusal("--rounds", "3"));
     }
@@ -20,7 +20,7 @@ class ContainerOptionsTest {
         assertEquals("", ContainerOptions.parse(option, value).against());
         return assertThrows(
                         IllegalArgumentException.class,
-                        () -> ContainerOptions.parse("--against", "542508b9", option, value))
+                        () -> ContainerOptions.parse("--against", "82335dca", option, value))
                 .getMessage();
     }
 }

@@ -2,7 +2,6 @@
 package warren.control.api;
 
 import java.io.EOFException;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -47,11 +46,6 @@ public final class AgentClient {
         return call(route, Route.Empty.REQUEST);
     }
 
-    /// Whether the agent runs a release that does not have the route.
-    public static boolean isUnknownRoute(RefusedException refused) {
-        return refused.getCause() instanceof FileNotFoundException;
-    }
-
     public static boolean isAgentDown(RefusedException refused) {
         return refused.getCause() instanceof ConnectException;
     }
@@ -65,10 +59,7 @@ public final class AgentClient {
                 throw new IOException("the agent's response is too long");
             }
             if (response.status() / 100 != 2) {
-                var refused = refusal(response.status(), answer).exception();
-                refused.initCause(
-                        response.status() == 404 ? new FileNotFoundException(path) : null);
-                throw refused;
+                throw refusal(response.status(), answer).exception();
             }
             return answer;
         } catch (SocketTimeoutException _) {

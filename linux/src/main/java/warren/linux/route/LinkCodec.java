@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.route;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.PayloadReader;
@@ -164,24 +163,6 @@ final class LinkCodec {
             fields.read(a);
         }
         return in.malformed() == null ? fields.link(index, flags) : null;
-    }
-
-    /// Whether a link message describes a VXLAN device with the source ports of a new one.
-    static boolean hasPrivilegedSourcePorts(PayloadReader in) {
-        in.skip(16); // struct ifinfomsg
-        AttributeReader a = in.attributes();
-        if (!a.seek(RtnetlinkConstants.IFLA_LINKINFO)) {
-            return false;
-        }
-        AttributeReader info = a.nested();
-        if (!info.seek(RtnetlinkConstants.IFLA_INFO_KIND)
-                || !info.string().equals("vxlan")
-                || !info.seek(RtnetlinkConstants.IFLA_INFO_DATA)) {
-            return false;
-        }
-        AttributeReader data = info.nested();
-        return data.seek(RtnetlinkConstants.IFLA_VXLAN_PORT_RANGE)
-                && Arrays.equals(SOURCE_PORTS, data.bytes());
     }
 
     /// The attributes of one link read so far.

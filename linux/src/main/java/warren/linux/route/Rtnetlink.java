@@ -82,16 +82,6 @@ public final class Rtnetlink implements AutoCloseable {
         }
     }
 
-    /// Whether a link is a VXLAN device that sends from ports 512 to 1023, as [NewLink.Vxlan] does.
-    /// The kernel cannot change the ports of an existing device.
-    public boolean hasPrivilegedSourcePorts(int index) throws IOException {
-        return Boolean.TRUE.equals(
-                getLink(
-                        "link show " + index,
-                        LinkCodec.query(index, null),
-                        LinkCodec::hasPrivilegedSourcePorts));
-    }
-
     /// Creates a link and returns the kernel's description of it. All settings, alias included, are
     /// complete before the link is set up. If the kernel refuses one of them, the link is deleted
     /// again.

@@ -10,7 +10,6 @@ class RtnetlinkFuzzTest {
     @FuzzTest
     void decodeNeverThrows(byte[] datagram) {
         for (var message : NetlinkMessage.parse(datagram).messages()) {
-            var _ = LinkCodec.hasPrivilegedSourcePorts(message.payload());
             var event = NetworkMonitor.decode(message);
             if (event != null) {
                 writeAgain(event);

@@ -216,11 +216,6 @@ class RtnetlinkTest {
         assertEquals("wnlbr", seen.get("master").asString());
         assertEquals(1230, seen.get("mtu").asInt());
         assertEquals(1023, data.at("/port_range/high").asInt());
-        assertTrue(rtnetlink.hasPrivilegedSourcePorts(seen.get("ifindex").asInt()));
-        assertFalse(rtnetlink.hasPrivilegedSourcePorts(bridge.index()));
-        assertFalse(rtnetlink.hasPrivilegedSourcePorts(9999));
-        here.ip("link add wnlold type vxlan id 7001 dstport 4790 srcport 512 1024");
-        assertFalse(rtnetlink.hasPrivilegedSourcePorts(rtnetlink.link("wnlold").index()));
     }
 
     @Test

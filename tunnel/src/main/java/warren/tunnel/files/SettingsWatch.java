@@ -7,10 +7,8 @@ import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.WatchEvent;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import warren.linux.privilege.PinnedFile;
@@ -25,7 +23,6 @@ public final class SettingsWatch implements AutoCloseable {
     private final WatchService service;
     private final PinnedFile directory;
     private final Path file;
-    private final StandbyFiles standbys = new StandbyFiles();
     private String text;
 
     private SettingsWatch(Path directory, String name) throws IOException {
@@ -57,29 +54,15 @@ public final class SettingsWatch implements AutoCloseable {
 
     /// Waits until [#text] has changed.
     ///
-    /// @return false if this process must exit, because its replacement takes over
     /// @throws java.nio.file.NoSuchFileException once the file is removed
-    public boolean awaitChange() throws IOException, InterruptedException {
+    public void awaitChange() throws IOException, InterruptedException {
         String before = text;
         while (text.equals(before)) {
             WatchKey key = service.take();
-            for (WatchEvent<?> event : key.pollEvents()) {
-                String name = String.valueOf(event.context());
-                if (event.kind().equals(ENTRY_CREATE)) {
-                    standbys.created(name, System.nanoTime());
-                } else if (standbys.deletionReleases(name, System.nanoTime())) {
-                    return false;
-                }
-            }
+            key.pollEvents();
             key.reset();
-            try {
-                text = read(directory.path().resolve(file.getFileName()));
-            } catch (AccessDeniedException _) {
-                // After a rollback, an agent of version 0.2.0 or earlier writes files that only
-                // root can read. That agent is about to replace this process.
-            }
+            text = read(directory.path().resolve(file.getFileName()));
         }
-        return true;
     }
 
     private static String read(Path path) throws IOException {

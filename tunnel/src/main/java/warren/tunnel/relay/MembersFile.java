@@ -37,18 +37,18 @@ final class MembersFile {
         return members;
     }
 
-    /// Whether the relay stops because it is no longer needed, and not for a replacement.
+    /// Whether the relay stops because it is no longer needed, and not because of an error.
     boolean wasRemoved() {
         return removed;
     }
 
     private void followChanges() {
         try (watch) {
-            while (watch.awaitChange()) {
+            while (true) {
+                watch.awaitChange();
                 members = parse(Objects.requireNonNull(members));
                 changed.signal();
             }
-            LOG.log(System.Logger.Level.INFO, "Relay stopping: its replacement takes over");
         } catch (NoSuchFileException _) {
             removed = true;
             LOG.log(System.Logger.Level.INFO, "Relay stopping: {0} was removed", watch.file());

@@ -2,9 +2,7 @@
 package warren.tunnel.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +13,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import warren.tunnel.Standby;
 
 @Timeout(60)
 final class SettingsWatchTest {
@@ -32,29 +29,10 @@ final class SettingsWatchTest {
     void followsTheFileUntilItIsRemoved() throws Exception {
         assertEquals("first", watch.text());
         ServiceFiles.replace(directory, "settings", "second");
-        assertTrue(watch.awaitChange());
+        watch.awaitChange();
         assertEquals("second", watch.text());
 
         Files.delete(watch.file());
         assertThrows(NoSuchFileException.class, watch::awaitChange);
-    }
-
-    @Test
-    void endsWhenTheAgentReleasesAReplacement() throws Exception {
-        Standby standby = Standby.in(directory);
-        Files.createFile(standby.file());
-        standby.release();
-
-        assertFalse(watch.awaitChange());
-    }
-
-    /// If the agent has stopped, nothing would start another process.
-    @Test
-    void aReplacementThatGivesUpIsNotReleased() {
-        StandbyFiles standbys = new StandbyFiles();
-        standbys.created(".standby-1", 0);
-
-        assertFalse(standbys.deletionReleases(".standby-1", StandbyFiles.TIMEOUT.toNanos()));
-        assertFalse(standbys.deletionReleases(".standby-from-before-the-start", 0));
     }
 }

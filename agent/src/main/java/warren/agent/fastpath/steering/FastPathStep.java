@@ -250,7 +250,7 @@ public final class FastPathStep implements Feature {
                     host.loadFastPath(
                             VxlanDevice.vni(NodeAddress.nodes(cluster.id())),
                             NodeAddress.containers(cluster.id()));
-            now = new Loaded(fastPath, new FastPathSurvey(fastPath, kernel, connections));
+            now = new Loaded(fastPath, new FastPathSurvey(fastPath, kernel));
             loaded = now;
         }
         return now;

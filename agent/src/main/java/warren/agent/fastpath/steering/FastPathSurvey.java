@@ -12,13 +12,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
 import warren.agent.fastpath.Filters;
-import warren.agent.fastpath.TrackedConnections;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
@@ -46,19 +44,13 @@ final class FastPathSurvey {
 
     private final FastPath fastPath;
     private final Kernel kernel;
-    private final TrackedConnections connections;
-
-    /// The addresses from [TrackedConnections#translated]; null before the first survey. Only
-    /// earlier releases created such connections, so an empty set stays empty.
-    private @Nullable Set<IpAddress> translated;
 
     /// The names of the containers and nodes that take the normal path, grouped by reason.
     private final Map<String, List<String>> excluded = new TreeMap<>();
 
-    FastPathSurvey(FastPath fastPath, Kernel kernel, TrackedConnections connections) {
+    FastPathSurvey(FastPath fastPath, Kernel kernel) {
         this.fastPath = fastPath;
         this.kernel = kernel;
-        this.connections = connections;
     }
 
     /// @param limits why a container must take the normal path; null if it need not
@@ -98,7 +90,6 @@ final class FastPathSurvey {
             Snapshot snapshot,
             Filters filters)
             throws IOException {
-        Set<IpAddress> held = translated(map);
         Map<String, Link> links = snapshot.linksByName();
         Map<String, FastPathPlan.Port> ports = new HashMap<>();
         for (Container container : map.local().containers()) {
@@ -115,8 +106,7 @@ final class FastPathSurvey {
                 exclude(container.title(), limit);
             } else if (filters.isForeign(link.index())) {
                 exclude(container.title(), "another program has a qdisc or tc filter on the link");
-            } else if (held.contains(container.address())) {
-                exclude(container.title(), "a connection to a published port predates the upgrade");
+
             } else if (container.isCni() && !filters.hasQdisc(link.index())) { // see FailClosedStep
                 exclude(container.title(), "waiting for other CNI plugins");
             } else {
@@ -125,17 +115,6 @@ final class FastPathSurvey {
             }
         }
         return ports;
-    }
-
-    private Set<IpAddress> translated(NetworkMap map) {
-        if (translated == null || !translated.isEmpty()) {
-            translated =
-                    connections.translated().stream()
-                            .map(map::ipv4)
-                            .filter(Objects::nonNull)
-                            .collect(Collectors.toSet());
-        }
-        return translated;
     }
 
     private Map<NodeId, Destination.Lan> lans(NetworkMap map, Snapshot snapshot, Filters filters)
