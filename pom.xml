@@ -46,7 +46,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <bouncycastle.version>1.83</bouncycastle.version>
     <jmh.version>1.37</jmh.version>
-    <jackson.version>3.2.4</jackson.version>
+    <jackson.version>3.3.0</jackson.version>
     <helidon.version>4.5.0</helidon.version>
     <prometheus.version>1.4.3</prometheus.version>
     <googleJavaFormat.version>1.35.0</googleJavaFormat.version>
@@ -92,6 +92,11 @@
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>org.java-websocket</groupId>

@@ -6,6 +6,7 @@ module warren.control {
     requires transitive org.jspecify;
     requires static transitive com.google.errorprone.annotations;
     requires transitive tools.jackson.databind;
+    requires org.apache.commons.io;
 
     exports warren.control;
     exports warren.control.api to

@@ -57,6 +57,9 @@ final class TokenSource {
                 throw new IOException("invalid " + what + ": longer than " + LIMIT + " bytes");
             }
             String token = UserText.clean(UserText.decode(bytes));
+            if (UserText.isUndecoded(token)) {
+                throw new IOException("invalid " + what + ": " + UserText.WRONG_ENCODING);
+            }
             if (token.isEmpty()) {
                 throw new IOException(
                         "no "

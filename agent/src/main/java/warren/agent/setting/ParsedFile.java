@@ -124,6 +124,9 @@ public record ParsedFile(
         if (line.length() > MAX_LINE) {
             throw new IllegalArgumentException("longer than " + MAX_LINE + " characters");
         }
+        if (UserText.isUndecoded(text)) {
+            throw new IllegalArgumentException(UserText.WRONG_ENCODING);
+        }
         int equals = text.indexOf('=');
         if (equals < 0) {
             throw new IllegalArgumentException("expected key = value");

@@ -40,7 +40,7 @@ final class ConfigFileTest {
     void acceptsAlternativeSpellings() throws IOException {
         for (int round = 0; round < 300; round++) {
             StringBuilder clean = new StringBuilder();
-            StringBuilder saved = new StringBuilder(pick("", "\uFEFF") + "# Büro\n");
+            StringBuilder saved = new StringBuilder("# Büro\n");
             for (String[] setting : SETTINGS) {
                 String key = setting[0];
                 String value = setting[random.nextInt(1, setting.length)];
@@ -58,15 +58,29 @@ final class ConfigFileTest {
                         .append(pick("\n", "\r\n", "\r"));
             }
             Charset charset = Charset.forName(pick("UTF-8", "UTF-16LE", "UTF-16BE"));
-            assertEquals(load(clean.toString()), load(saved.toString(), charset), saved::toString);
+            String mark = charset.equals(StandardCharsets.UTF_8) ? pick("", "\uFEFF") : "\uFEFF";
+            assertEquals(load(clean.toString()), load(mark + saved, charset), saved::toString);
         }
     }
 
     @Test
     void readsOtherEncodings() throws IOException {
-        for (String name : List.of("windows-1252", "X-UTF-32LE-BOM", "X-UTF-32BE-BOM")) {
+        for (String name : List.of("X-UTF-32LE-BOM", "X-UTF-32BE-BOM")) {
             assertEquals(
                     7, load("# Büro… x\nport =\u00A0“7” # é", Charset.forName(name)).tunnelPort());
+        }
+        assertEquals(
+                7, load("# Büro… x\nport = 7 # é", Charset.forName("windows-1252")).tunnelPort());
+    }
+
+    @Test
+    void namesTheEncodingAsTheCauseIfNothingMarksIt() {
+        for (String name : List.of("windows-1252", "UTF-16LE", "UTF-16BE")) {
+            for (String text : List.of("port =\u00A07", "docker-socket = /run/büro.sock")) {
+                var refused =
+                        assertThrows(IOException.class, () -> load(text, Charset.forName(name)));
+                assertTrue(refused.getMessage().contains("not saved as UTF-8"), refused::toString);
+            }
         }
     }
 

@@ -1,19 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control.text;
 
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_32LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_8;
+
+import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import org.apache.commons.io.input.BOMInputStream;
 
 /// Undoes what editors, terminals and chat programs do to text. Every method takes linear time.
 public final class UserText {
+    /// The reason for refusing text that [#isUndecoded].
+    public static final String WRONG_ENCODING =
+            "not saved as UTF-8; save the file again in that encoding";
+
     private static final String QUOTES = "\"'`‘’‚“”„«»";
     private static final int DOS_END_OF_FILE = 0x1a;
     private static final int MAX_MESSAGE = 2000;
@@ -23,41 +31,22 @@ public final class UserText {
 
     private UserText() {}
 
-    /// Decodes UTF-8, UTF-16 or UTF-32, and drops the byte-order mark. Bytes that are invalid in
-    /// UTF-8 are read as Windows-1252, which includes the letters of Latin-1.
-    public static String decode(byte[] bytes) {
-        Charset charset = charset(bytes);
-        String text =
-                charset.equals(StandardCharsets.UTF_8)
-                        ? decodeMixed(bytes)
-                        : new String(bytes, charset);
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    /// Decodes UTF-8, or the encoding that a byte-order mark names. Other encodings leave
+    /// characters that [#isUndecoded] finds.
+    public static String decode(byte[] bytes) throws IOException {
+        try (BOMInputStream in =
+                BOMInputStream.builder()
+                        .setByteArray(bytes)
+                        .setByteOrderMarks(UTF_8, UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE)
+                        .get()) {
+            String charset = Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8");
+            return new String(in.readAllBytes(), Charset.forName(charset));
+        }
     }
 
-    /// Detects a byte-order mark, or two ASCII characters in UTF-16.
-    private static Charset charset(byte[] bytes) {
-        String start = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 4));
-        if (start.equals("fffe0000") || start.equals("0000feff")) {
-            return StandardCharsets.UTF_32;
-        }
-        if (start.matches("fffe.*|..00..00")) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return start.matches("feff.*|00..00..")
-                ? StandardCharsets.UTF_16BE
-                : StandardCharsets.UTF_8;
-    }
-
-    private static String decodeMixed(byte[] bytes) {
-        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        CharBuffer out = CharBuffer.allocate(bytes.length);
-        while (decoder.decode(in, out, true).isError()) {
-            out.put(new String(new byte[] {in.get()}, Charset.forName("windows-1252")));
-        }
-        String text = out.flip().toString();
-        Arrays.fill(out.array(), '\0'); // may hold a token
-        return text;
+    /// Whether the text has the traces of an encoding that [#decode] does not read.
+    public static boolean isUndecoded(String text) {
+        return text.indexOf('\uFFFD') >= 0 || text.indexOf('\0') >= 0;
     }
 
     /// Removes invisible characters and surrounding white space, and converts spaces, line breaks
