@@ -299,7 +299,6 @@ purge_package() {
     [[ ! -S /run/docker.sock ]] || docker network ls --quiet --filter driver=warren | empty
 }
 
-# That release's ruleset is a syntax error for Debian 13's nft, so it gets Debian 12's.
 install_old_package() {
     install_cni_plugins
     dpkg -i old.deb

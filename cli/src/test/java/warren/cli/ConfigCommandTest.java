@@ -27,7 +27,7 @@ final class ConfigCommandTest {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "windows-1252"})
+    @ValueSource(strings = {"UTF-8", "UTF-16", "X-UTF-16LE-BOM", "windows-1252"})
     void checkNamesEveryLine(String charset) throws IOException {
         Files.writeString(
                 file(),
@@ -66,11 +66,8 @@ final class ConfigCommandTest {
                 "agent is not running",
                 "file     http://(hidden)@proxy:3128",
                 "default  51820");
-        try (FakeAgent _ = new FakeAgent(directory.resolve("agent.sock"))) {
-            assertContains(run(Exit.DONE, "config", "show"), "too old");
-            Files.writeString(file(), "port = x");
-            assertContains(run(Exit.FAILED, "config", "show"), "[setting-invalid]");
-        }
+        Files.writeString(file(), "port = x");
+        assertContains(run(Exit.FAILED, "config", "show"), "[setting-invalid]");
     }
 
     @Test

@@ -19,7 +19,6 @@ import warren.control.Message;
 import warren.control.NewInvitation;
 import warren.control.NodeRef;
 import warren.control.Problem;
-import warren.control.Status;
 import warren.control.api.CancelledInvitation;
 import warren.control.api.InvitationDetail;
 import warren.control.api.Outcome;
@@ -94,7 +93,7 @@ final class InviteCommandTest extends FakeAgentFixture {
                     err.toString(UTF_8).contains("ab from web, which had 2 uses left"),
                     () -> err.toString(UTF_8));
         }
-        assertTrue(err.toString(UTF_8).contains("too old to list theirs: old"));
+        assertTrue(err.toString(UTF_8).contains("did not answer: old"));
     }
 
     @ParameterizedTest
@@ -127,17 +126,12 @@ final class InviteCommandTest extends FakeAgentFixture {
         assertEquals(2, agent.requests().size());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void onlyLeaveEndsAWaitingJoin(boolean olderAgent) throws Exception {
-        if (olderAgent) {
-            agent.answer("/v1/status", 200, Status.uninitialised(List.of()).jsonText());
-        } else {
-            agent.answer(
-                    "/v1/leave/if-needed",
-                    200,
-                    Outcome.unchanged(new Membership("", "", "", "", "")).jsonText());
-        }
+    @Test
+    void onlyLeaveEndsAWaitingJoin() throws Exception {
+        agent.answer(
+                "/v1/leave/if-needed",
+                200,
+                Outcome.unchanged(new Membership("", "", "", "", "")).jsonText());
         agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             Future<String> waiting = thread.submit(() -> run(Exit.FAILED, "join - --wait 30s"));

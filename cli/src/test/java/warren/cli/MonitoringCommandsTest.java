@@ -35,7 +35,8 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
 
     @Test
     void containersAreATable() throws Exception {
-        agent.answer("/v1/rules", 404, "{\"error\":\"the agent has no such endpoint\"}");
+        agent.answer("/v1/rules", 200, "[]");
+        agent.answer("/v1/shared", 200, "[]");
         agent.answer(
                 "/v1/containers",
                 200,

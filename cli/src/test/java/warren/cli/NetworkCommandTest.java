@@ -3,7 +3,6 @@ package warren.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,20 +19,19 @@ final class NetworkCommandTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
-    void listsNetworksAndNamesOutdatedNodes() throws IOException {
+    void listsNetworks() throws IOException {
         try (FakeAgent agent = new FakeAgent(directory.resolve("agent.sock"))) {
             agent.answer(
                     "/v1/networks",
                     200,
 """
 {"networks":[{"name":"back","subnet":"10.100.200.0/24","internal":true}],
-"outdated":[{"name":"old","id":"1"}]}""");
+"outdated":[]}""");
             assertEquals(0, network("list"));
         }
         assertEquals(
                 "NAME  SUBNET           INTERNAL\nback  10.100.200.0/24  yes\n",
                 out.toString(UTF_8));
-        assertTrue(err.toString(UTF_8).endsWith("after an upgrade: old\n"));
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ import warren.net.Endpoint;
 /// every eight seconds, and gossip pings those that answer ([PathEvent.ProbeAnswered]).
 ///
 /// The live nodes share this work: each probes the members between itself and the next live member
-/// on the circle of IDs .
+/// on the circle of IDs.
 final class DeadPeerSweep {
     /// A sweep, a repeated handshake and a refutation together take less than 15 s.
     private static final int STEPS = 8;

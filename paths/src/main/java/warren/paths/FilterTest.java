@@ -80,7 +80,6 @@ final class FilterTest {
 
     /// The fault that the replies point to; null if the handshake and most data have passed.
     @Nullable TunnelHealth filter() {
-
         if (dataReplies > 0 && 2 * dataReplies <= dataProbes) {
             return TunnelHealth.LOSSY;
         }

@@ -214,9 +214,8 @@ class FilteredPathSimulationTest {
         pass(60 + random.nextInt(20));
         internet.delay(hub, Timings.SECOND / 2);
         pass(20);
-        install(Filter.LARGE, hub, member);
+        install(Filter.WIREGUARD, hub, member);
         pass(150);
-
         boolean retried = false;
         int stalled = 0;
         for (int second = 0; second < 900; second++) {

@@ -444,7 +444,6 @@ final class SimulatedPaths {
 
     /// @param at where the probe arrived
     private void asked(SimulatedPaths by, long number, int length, Endpoint from, Endpoint at) {
-
         if (isRelay(at)) {
             if (!from.equals(forwarded.get(by.id)) && internet.dropsAtRelayPort(at, from)) {
                 return; // a new source must answer the relay's challenge, which does not arrive

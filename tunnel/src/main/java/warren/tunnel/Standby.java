@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param file unique, so that a process left waiting by an earlier agent never takes over
 public record Standby(Path file) {
     public static final String VARIABLE = "WARREN_STANDBY";
+
     /// A replacement that has waited this long deletes its file itself, and exits.
     private static final Duration RELEASE_TIMEOUT = Duration.ofMinutes(1);
 

@@ -26,7 +26,6 @@ import warren.net.IpAddress;
 
 /// The real network stack, of the namespace that the agent runs in.
 public final class NetlinkKernel implements Kernel {
-
     private final Rtnetlink rtnetlink;
 
     private NetlinkKernel(Rtnetlink rtnetlink) {

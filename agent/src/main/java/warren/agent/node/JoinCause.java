@@ -61,8 +61,7 @@ final class JoinCause {
                     Remedy.of(
                             "use the same file as `warren init --secret-file` did on the first host"),
                     Remedy.of(
-                            "if the cluster has rotated its secret,"
-                                    + " join with an invitation from `warren invite` on a member"));
+                            "if the cluster has rotated its secret, join with an invitation from `warren invite` on a member"));
 
     private final List<FailedDial> dials;
     private final Credential credential;

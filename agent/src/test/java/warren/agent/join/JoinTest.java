@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +35,7 @@ import warren.agent.store.TestNodes;
 import warren.agent.tunnel.FakeTunnel;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.Redemption;
+import warren.cluster.node.Capability;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
@@ -178,6 +180,22 @@ class JoinTest {
                     JoinDialer.NotJoinedException.class,
                     () -> dialer(joiner).join(JoinAddress.tcp(List.of(never)), _ -> joiner.own()));
         }
+    }
+
+    @Test
+    void aNewNodeThatIsTooOldIsRefused() {
+        NodeRecord old =
+                NodeRecord.sign(
+                        joiner.own().content(),
+                        Set.of(Capability.EXPIRY),
+                        joiner.identity(),
+                        TestNodes.CLUSTER);
+
+        assertThrows(
+                JoinDialer.NotJoinedException.class,
+                () -> dialer(joiner).join(JoinAddress.tcp(List.of(running.seed())), _ -> old));
+
+        assertEquals(List.of(), running.gossip().view().members());
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -25,7 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.StateDirectory;
 import warren.cluster.node.FastCurves;
+import warren.cluster.store.PendingPeer;
+import warren.control.NodeRequest;
 import warren.control.api.Routes;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -169,6 +173,53 @@ class KeyRotationAgentsTest {
             a.host().tunnel().count(c.host().tunnel().publicKey(), 100, 0);
             agents.pass(SECOND);
         }
+    }
+
+    /// Makes `a` wait for a member that has not reconnected since a migration.
+    ///
+    /// @return its ID
+    @CanIgnoreReturnValue
+    private String addPendingPeer() throws IOException {
+        Agents.Agent old = agents.init("old");
+        var pending =
+                new PendingPeer(old.saved().identity().key(), "old", List.of(), List.of(), true);
+        agents.destroy(old);
+        new NodeFiles(StateDirectory.open(a.file("")))
+                .savePendingPeers(a.saved().cluster().id(), List.of(pending));
+        a.restart();
+        agents.pass(SECOND);
+        return pending.id().toString();
+    }
+
+    @Test
+    void clockThatWentBackRotatesTheKeyDespiteAPendingPeer() throws IOException {
+        addPendingPeer();
+        agents.pass(Duration.ofMinutes(1));
+        String before = a.key().publicKey();
+        a.host().setClock(-DAY);
+        a.restart();
+        agents.pass(Duration.ofMinutes(2));
+        assertNotEquals(before, a.key().publicKey());
+    }
+
+    @Test
+    void waitsForAPendingPeerUntilItIsForgotten() throws IOException {
+        String old = addPendingPeer();
+        String before = a.daemon().call(Routes.ROTATE_KEY).publicKey();
+        a.restart();
+        agents.pass(Duration.ofMinutes(3));
+        assertEquals(before, a.key().publicKey());
+        assertTrue(a.key().waiting().contains("still waits for old;"), a.key().waiting());
+
+        a.host().setClock(30 * DAY);
+        assertFalse(isOverdue());
+        a.host().setClock(32 * DAY);
+        assertTrue(isOverdue());
+
+        a.daemon().call(Routes.FORGET, new NodeRequest(old));
+        agents.pass(SECOND);
+        assertNotEquals(before, a.key().publicKey());
+        assertFalse(isOverdue());
     }
 
     private boolean isOverdue() {

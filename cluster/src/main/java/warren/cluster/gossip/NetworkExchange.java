@@ -19,9 +19,8 @@ import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.net.limit.CounterCeiling;
 
-/// Replicates the [NetworkTable] . Changes are flooded over
-/// the ring, and digests repair losses. A node with an empty table starts no exchange, except to
-/// [#catchUp]. Confined to the gossip loop.
+/// Replicates the [NetworkTable]. Changes are flooded over the ring, and digests repair losses. A
+/// node with an empty table starts no exchange, except to [#catchUp]. Confined to the gossip loop.
 ///
 /// ```
 /// A -> B  NETWORK_DIGEST   a hash for each bucket
@@ -104,7 +103,6 @@ final class NetworkExchange {
     /// up as soon as it joins or restarts.
     void heard(MemberEntry from, long nowNanos) {
         if (!table.isEmpty() && from.link().networksComparedAt != from.record.sequence()) {
-
             from.link().networksComparedAt = from.record.sequence();
             sendDigest(from, false, nowNanos);
         }

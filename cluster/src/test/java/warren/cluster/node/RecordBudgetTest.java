@@ -3,12 +3,14 @@ package warren.cluster.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,16 @@ final class RecordBudgetTest {
         assertEquals(List.of(), omissions(withRoom(40)));
         assertEquals(List.of("version"), omissions(withRoom(4)));
         assertEquals(List.of("capabilities", "version"), omissions(withRoom(0)));
+    }
+
+    @Test
+    void aRecordWithoutRoomForCapabilitiesIsNotTooOld() {
+        for (int room = 0; room < 40; room++) {
+            assertFalse(
+                    NodeRecord.sign(withRoom(room), identity, Nodes.CLUSTER).isTooOld(),
+                    "room " + room);
+        }
+        assertTrue(NodeRecord.sign(withRoom(40), Set.of(), identity, Nodes.CLUSTER).isTooOld());
     }
 
     @Test

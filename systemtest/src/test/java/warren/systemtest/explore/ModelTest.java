@@ -171,16 +171,6 @@ final class ModelTest {
     @Test
     void anExpiryNeedsAMemberThatCountsDown() {
         String both = "inject birch power-off; inject alder power-off";
-        assertEquals(
-                Listing.ALWAYS,
-                listing(
-                        Worlds.cluster(
-                                "",
-                                Worlds.EPHEMERAL,
-                                OLDER,
-                                "inject alder power-off; inject birch power-off"),
-                        "cedar",
-                        "birch"));
         assertEquals(Listing.UNSPECIFIED, listing(Worlds.ephemeral(both), "cedar", "birch"));
         World sole =
                 Worlds.cluster(

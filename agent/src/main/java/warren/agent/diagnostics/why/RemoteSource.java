@@ -7,8 +7,7 @@ import java.util.List;
 import warren.cluster.node.Member;
 
 /// Asks another node to try the connections of its container. If that node is silent, the result is
-/// a
-/// prediction. Thread-safe.
+/// a prediction. Thread-safe.
 record RemoteSource(WhyRequests requests, ConnectionResolver resolver, PortChecks ports) {
     WhyReport test(Member node, Target source, Service service) throws IOException {
         String name = source.nodeName();

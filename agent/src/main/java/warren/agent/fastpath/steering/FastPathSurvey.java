@@ -106,7 +106,6 @@ final class FastPathSurvey {
                 exclude(container.title(), limit);
             } else if (filters.isForeign(link.index())) {
                 exclude(container.title(), "another program has a qdisc or tc filter on the link");
-
             } else if (container.isCni() && !filters.hasQdisc(link.index())) { // see FailClosedStep
                 exclude(container.title(), "waiting for other CNI plugins");
             } else {
