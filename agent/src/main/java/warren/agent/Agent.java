@@ -29,7 +29,7 @@ import warren.agent.tunnel.Launcher;
 import warren.agent.tunnel.MigratingTunnel;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.UserspaceTunnel;
-import warren.control.ControlClient;
+import warren.control.api.AgentClient;
 import warren.linux.Processes;
 import warren.tunnel.cipher.AeadChoice;
 import warren.tunnel.cipher.NativeCurves;
@@ -96,7 +96,7 @@ public final class Agent {
         Path run = privateDirectory(config.runDirectory());
         try (AgentLock _ =
                 AgentLock.take(
-                        run.resolve(ControlClient.LOCK),
+                        run.resolve(AgentClient.LOCK),
                         "stop the agent first (`systemctl stop warren-docker.socket warren`); it is running")) {
             Teardown.run(
                     new LinuxHost(KernelTunnel.open(config.interfaceName())),
@@ -116,7 +116,7 @@ public final class Agent {
             AgentConfig config, Path configFile, Tunnel tunnel, Work<E> whileRunning)
             throws IOException, E {
         Path run = privateDirectory(config.runDirectory());
-        try (AgentLock lock = AgentLock.take(run.resolve(ControlClient.LOCK))) {
+        try (AgentLock lock = AgentLock.take(run.resolve(AgentClient.LOCK))) {
             if (AeadChoice.allowsLibcrypto(System.getenv(AeadChoice.VARIABLE))) {
                 CurveChoice.choose(run, NativeCurves::install);
             }

@@ -4,6 +4,7 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.control.AddressReport;
+import warren.control.api.Routes;
 
 /// `warren addresses`: which node owns which part of the overlay network.
 final class AddressesCommand {
@@ -18,7 +19,7 @@ final class AddressesCommand {
     private AddressesCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
-        AddressReport report = console.client().addresses();
+        AddressReport report = console.agent().call(Routes.ADDRESSES);
         if (arguments.has(Option.JSON)) {
             console.out().println(report.jsonText());
         } else {

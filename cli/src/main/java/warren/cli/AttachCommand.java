@@ -7,6 +7,7 @@ import java.util.Objects;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.ProtectedAttachRequest;
+import warren.control.api.Routes;
 import warren.control.text.RuleText;
 
 /// `warren attach`: gives a container an interface on the overlay network.
@@ -49,9 +50,11 @@ final class AttachCommand {
         String allow = arguments.value(ALLOW);
         Attachment attachment =
                 allow == null
-                        ? console.client().attach(request)
-                        : console.client()
-                                .attachProtected(new ProtectedAttachRequest(request, allow));
+                        ? console.agent().call(Routes.ATTACH, request)
+                        : console.agent()
+                                .call(
+                                        Routes.ATTACH_PROTECTED,
+                                        new ProtectedAttachRequest(request, allow));
         String warning = allow == null ? null : RuleText.wildcardWarning(allow);
         if (warning != null) {
             console.warn(warning);

@@ -37,7 +37,7 @@ final class CancelledInvitations {
     /// Call it before the node leaves.
     static List<InvitationStatus> open(Console console) {
         try {
-            return console.client().invitations().stream()
+            return console.agent().call(Routes.INVITATIONS).stream()
                     .filter(it -> it.state().equals("open"))
                     .toList();
         } catch (IOException _) { // the node does not run

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
-import warren.control.ControlClient;
 import warren.control.RefusedException;
 import warren.control.api.AgentClient;
 import warren.control.api.RefusalDetail;
@@ -46,7 +45,7 @@ record Console(
                 System.in,
                 System.out,
                 System.err,
-                ControlClient.SOCKET,
+                AgentClient.SOCKET,
                 AgentConfig.FILE,
                 Path.of("/proc/self/fd"));
     }
@@ -93,11 +92,6 @@ record Console(
         return Integer.getInteger("warren.columns." + descriptor, ReportText.UNLIMITED);
     }
 
-    ControlClient client() {
-        return new ControlClient(socket);
-    }
-
-    /// Calls any route, including those that the exported [ControlClient] lacks.
     AgentClient agent() {
         return new AgentClient(socket);
     }

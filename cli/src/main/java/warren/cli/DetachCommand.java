@@ -4,6 +4,7 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.control.DetachRequest;
+import warren.control.api.Routes;
 
 /// `warren detach`: removes a container's interface and frees its address. Harmless if repeated.
 final class DetachCommand {
@@ -19,7 +20,7 @@ final class DetachCommand {
 
     private static int run(Arguments arguments, Console console) throws IOException {
         String name = arguments.operand(0);
-        if (!console.client().detach(new DetachRequest(name)).attached()) {
+        if (!console.agent().call(Routes.DETACH, new DetachRequest(name)).attached()) {
             console.printError(
                     "nothing to detach: " + name + " was not attached with `warren attach`");
         }

@@ -98,7 +98,9 @@ final class DeviceCommand {
         NewDevice added = outcome.get();
         out.print(arguments.has(Option.JSON) ? outcome.jsonText() + "\n" : added.configuration());
         if (out.checkError() && !outcome.isUnchanged()) {
-            DeviceStatus _ = console.client().removeDevice(new DeviceRef(added.device().name()));
+            DeviceStatus _ =
+                    console.agent()
+                            .call(Routes.REMOVE_DEVICE, new DeviceRef(added.device().name()));
             throw new IOException("the file could not be written, so the device was not added");
         }
         if (arguments.has(Option.JSON)) {
@@ -139,7 +141,7 @@ final class DeviceCommand {
         if (arguments.has(Option.IF_NEEDED)) {
             throw new UsageException("only add and remove take --if-needed");
         }
-        List<DeviceStatus> devices = console.client().devices();
+        List<DeviceStatus> devices = console.agent().call(Routes.DEVICES);
         if (arguments.has(Option.JSON)) {
             console.out().println(Message.jsonText(devices));
             return;

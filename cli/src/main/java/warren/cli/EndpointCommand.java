@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import warren.control.EndpointRequest;
 import warren.control.Endpoints;
+import warren.control.api.Routes;
 
 /// `warren endpoint`: shows or changes where peers reach this node.
 final class EndpointCommand {
@@ -30,8 +31,8 @@ final class EndpointCommand {
         }
         Endpoints endpoints =
                 arguments.has(AUTO) || !wanted.isEmpty()
-                        ? console.client().endpoints(new EndpointRequest(wanted))
-                        : console.client().endpoints();
+                        ? console.agent().call(Routes.SET_ENDPOINTS, new EndpointRequest(wanted))
+                        : console.agent().call(Routes.ENDPOINTS);
         if (arguments.has(Option.JSON)) {
             console.out().println(endpoints.jsonText());
         } else if (endpoints.advertised().isEmpty()) {

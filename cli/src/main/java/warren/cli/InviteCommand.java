@@ -94,7 +94,7 @@ final class InviteCommand {
         if (arguments.optionalOperand(1) != null) {
             throw new UsageException("list takes no ID");
         }
-        List<InvitationStatus> invitations = console.client().invitations();
+        List<InvitationStatus> invitations = console.agent().call(Routes.INVITATIONS);
         if (arguments.has(Option.JSON)) {
             console.out().println(Message.jsonText(invitations));
             return;
@@ -121,7 +121,8 @@ final class InviteCommand {
         if (id == null) {
             throw new UsageException("missing ID");
         }
-        InvitationStatus revoked = console.client().revokeInvitation(new RevokeRequest(id));
+        InvitationStatus revoked =
+                console.agent().call(Routes.REVOKE_INVITATION, new RevokeRequest(id));
         if (arguments.has(Option.JSON)) {
             console.out().println(revoked.jsonText());
         } else if (!revoked.usedBy().isEmpty()) {

@@ -172,7 +172,7 @@ final class JoinCommand {
     /// What to tell the user after Ctrl-C. The agent continues the join without the command.
     private static String interrupted(Console console, Duration wait) {
         try {
-            Status status = console.client().status();
+            Status status = console.agent().call(Routes.STATUS).status();
             if (status.state() == Status.State.JOINED) {
                 return "interrupted, but this node has joined cluster "
                         + status.cluster()

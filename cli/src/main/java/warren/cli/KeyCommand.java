@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import warren.control.KeyStatus;
+import warren.control.api.Routes;
 
 /// `warren key rotate` and `warren key status`.
 final class KeyCommand {
@@ -35,9 +36,9 @@ final class KeyCommand {
             throws IOException, UsageException {
         int seconds = arguments.number(TIMEOUT, TIMEOUT_SECONDS, 0, TIMEOUT_MAX);
         switch (arguments.operand(0)) {
-            case "status" -> print(console.client().key(), arguments, console);
+            case "status" -> print(console.agent().call(Routes.KEY), arguments, console);
             case "rotate" -> {
-                KeyStatus before = console.client().rotateKey();
+                KeyStatus before = console.agent().call(Routes.ROTATE_KEY);
                 KeyStatus after = await(before, seconds, console);
                 print(after, arguments, console);
                 if (seconds > 0 && after.publicKey().equals(before.publicKey())) {
@@ -67,7 +68,7 @@ final class KeyCommand {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", e);
             }
-            status = console.client().key();
+            status = console.agent().call(Routes.KEY);
         }
         return status;
     }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.control.ContainerStatus;
-import warren.control.ControlClient;
 import warren.control.DeviceStatus;
 import warren.control.InvitationStatus;
 import warren.control.LeaveRequest;
@@ -41,10 +40,12 @@ final class LeaveCommand {
                     .paragraph(
                             "note: ", "cancelled a `warren join --wait` that was still retrying");
         }
-        ControlClient agent = console.client();
+
         boolean force = arguments.has(FORCE);
         String cutOff =
-                (force ? agent.status().containers().stream() : Stream.<ContainerStatus>empty())
+                (force
+                                ? console.agent().call(Routes.STATUS).status().containers().stream()
+                                : Stream.<ContainerStatus>empty())
                         .map(ContainerStatus::name)
                         .collect(Collectors.joining(", "));
         String devices = force ? deviceNames(console) : "";

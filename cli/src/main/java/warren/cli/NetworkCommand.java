@@ -50,7 +50,7 @@ final class NetworkCommand {
                 print(created.get(), created, arguments, console);
             }
             case "list" -> {
-                NetworkReport all = console.client().networks();
+                NetworkReport all = console.agent().call(Routes.NETWORKS);
                 print(all, all, arguments, console);
             }
             case "remove" -> remove(arguments, console);

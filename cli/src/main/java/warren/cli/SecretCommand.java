@@ -51,7 +51,7 @@ final class SecretCommand {
             throws IOException, UsageException {
         int seconds = SecretProgress.seconds(arguments);
         boolean json = arguments.has(Option.JSON);
-        console.client().rotate();
+        console.agent().call(Routes.ROTATE_SECRET);
         SecretStatus status = new SecretProgress(console, json).await(seconds);
         if (json) {
             console.out().println(status.jsonText());
@@ -69,7 +69,7 @@ final class SecretCommand {
     }
 
     private static int status(Arguments arguments, Console console) throws IOException {
-        SecretStatus status = console.client().secret();
+        SecretStatus status = console.agent().call(Routes.SECRET);
         if (arguments.has(Option.JSON)) {
             console.out().println(status.jsonText());
         } else {

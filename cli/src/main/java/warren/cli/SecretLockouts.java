@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import warren.control.LaggingNode;
+import warren.control.api.Routes;
 
 /// Warns about members that miss too many secret rotations to reconnect.
 final class SecretLockouts {
@@ -47,7 +48,7 @@ final class SecretLockouts {
 
     private static List<LaggingNode> lagging(Console console) {
         try {
-            return console.client().laggingNodes();
+            return console.agent().call(Routes.LAGGING_NODES);
         } catch (IOException _) { // a warning must not fail the command
             return List.of();
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import warren.control.SecretStatus;
+import warren.control.api.Routes;
 
 /// Shows how a new secret spreads to the nodes. The rotation does not depend on this.
 final class SecretProgress {
@@ -36,7 +37,7 @@ final class SecretProgress {
     SecretStatus await(int seconds) throws IOException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (true) {
-            SecretStatus status = console.client().secret();
+            SecretStatus status = console.agent().call(Routes.SECRET);
             show(status);
             if (status.isDone() || endNanos - System.nanoTime() <= 0) {
                 return status;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import warren.control.Token;
+import warren.control.api.Routes;
 
 /// `warren token`: prints the join token and nothing else, so that it can be piped.
 final class TokenCommand {
@@ -20,7 +21,7 @@ final class TokenCommand {
 
     private static int run(Arguments arguments, Console console) throws IOException {
         PrintStream out = console.secretOut();
-        Token token = console.client().token();
+        Token token = console.agent().call(Routes.TOKEN);
         out.println(arguments.has(Option.JSON) ? token.jsonText() : token.token());
         return Exit.DONE;
     }

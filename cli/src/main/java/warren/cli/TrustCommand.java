@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import warren.control.Trust;
 import warren.control.TrustRequest;
+import warren.control.api.Routes;
 
 /// `warren trust`: the underlay subnets on which this node skips encryption.
 final class TrustCommand {
@@ -29,8 +30,9 @@ final class TrustCommand {
         }
         Trust trust =
                 subnet == null
-                        ? console.client().trust()
-                        : console.client().trust(new TrustRequest(subnet, remove));
+                        ? console.agent().call(Routes.TRUST)
+                        : console.agent()
+                                .call(Routes.CHANGE_TRUST, new TrustRequest(subnet, remove));
         if (arguments.has(Option.JSON)) {
             console.out().println(trust.jsonText());
         } else if (trust.subnets().isEmpty()) {

@@ -4,7 +4,6 @@ package warren.lab;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import warren.control.ControlClient;
 import warren.control.KeyStatus;
 
 /// Rotates WireGuard keys through the API.
@@ -16,8 +15,8 @@ public final class KeyRotations {
     /// @param observer called repeatedly during the wait
     public static void rotate(List<WarrenNode> nodes, Runnable observer) {
         Map<WarrenNode, String> oldKeys = new LinkedHashMap<>();
-        nodes.forEach(node -> oldKeys.put(node, node.ask(ControlClient::key).publicKey()));
-        nodes.forEach(node -> node.ask(ControlClient::rotateKey));
+        nodes.forEach(node -> oldKeys.put(node, node.ask(AgentCalls::key).publicKey()));
+        nodes.forEach(node -> node.ask(AgentCalls::rotateKey));
         oldKeys.forEach(
                 (node, old) -> {
                     node.await(

@@ -3,7 +3,6 @@ package warren.lab;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.control.ControlClient;
 import warren.control.PeerStatus;
 
 /// Nodes `a` and `b` with a container `c` each, and a public node `hub`.
@@ -98,7 +97,7 @@ public final class TwoSites implements AutoCloseable {
     }
 
     private static String path(WarrenNode from, String to) {
-        for (PeerStatus peer : from.ask(ControlClient::peers)) {
+        for (PeerStatus peer : from.ask(AgentCalls::peers)) {
             // Discovery can overshoot by a few bytes on a veth. Routes round down in the same way.
             if (peer.name().equals(to)) {
                 return peer.path() + ", MTU " + peer.mtu() / 16 * 16;

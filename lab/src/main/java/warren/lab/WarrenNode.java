@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.control.AttachRequest;
-import warren.control.ControlClient;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.ProtectedAttachRequest;
+import warren.control.api.AgentClient;
 
 /// A machine with Warren installed. Tests use it only through its command line and its API.
 public final class WarrenNode {
@@ -90,7 +90,7 @@ public final class WarrenNode {
                 Await.TIMEOUT,
                 () -> machine.run("sh", "-c", replaced, "sh", buildFile).exit() == 0,
                 this::log);
-        ask(ControlClient::peers); // waits until that pass has restored the routes
+        ask(AgentCalls::peers); // waits until that pass has restored the routes
     }
 
     public Running agent() {
@@ -105,13 +105,13 @@ public final class WarrenNode {
     }
 
     /// The agent's API, called directly, since each command would start a JVM.
-    public ControlClient control() {
-        return new ControlClient(machine.file(ControlClient.SOCKET.toString()));
+    public AgentCalls control() {
+        return new AgentCalls(machine.file(AgentClient.SOCKET.toString()));
     }
 
     /// An API call that must not fail.
     public interface Question<T> {
-        T ask(ControlClient agent) throws IOException;
+        T ask(AgentCalls agent) throws IOException;
     }
 
     public <T> T ask(Question<T> question) {
@@ -124,12 +124,12 @@ public final class WarrenNode {
 
     /// A condition on the agent's API responses.
     public interface Condition {
-        boolean holds(ControlClient agent) throws IOException;
+        boolean holds(AgentCalls agent) throws IOException;
     }
 
     /// Polls the agent until the condition holds. No response counts as "not yet".
     public void await(String what, Condition condition) {
-        ControlClient client = control();
+        AgentCalls client = control();
         Await.until(
                 machine.name() + ": " + what,
                 Await.TIMEOUT,
@@ -173,7 +173,7 @@ public final class WarrenNode {
 
     public void join(WarrenNode seed) {
         startAgent();
-        String token = seed.ask(ControlClient::token).token();
+        String token = seed.ask(AgentCalls::token).token();
         ask(agent -> agent.join(new JoinRequest(token, machine.name(), List.of())));
     }
 

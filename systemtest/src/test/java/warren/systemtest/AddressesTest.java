@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import warren.control.AddressPrefix;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Lan;
 import warren.lab.Scenario;
@@ -165,7 +165,7 @@ final class AddressesTest {
         }
     }
 
-    private static long used(ControlClient agent) throws IOException {
+    private static long used(AgentCalls agent) throws IOException {
         return agent.addresses().owners().getFirst().prefixes().stream()
                 .map(AddressPrefix::inUse)
                 .filter(Objects::nonNull)
@@ -185,7 +185,7 @@ final class AddressesTest {
         return StreamSupport.stream(node.json("addresses").path("owners").spliterator(), false);
     }
 
-    private static long blocks(ControlClient agent) throws IOException {
+    private static long blocks(AgentCalls agent) throws IOException {
         return agent.addresses().owners().stream()
                 .filter(owner -> !owner.prefixes().isEmpty())
                 .count();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Command;
 import warren.lab.Docker;
 import warren.lab.Fixtures;
@@ -134,7 +134,7 @@ final class AnsibleExampleTest {
         playbook("--check").orFail();
         assertFails("no second cluster is created", playbook("--limit", "host-a"));
         WarrenNode first = nodes.get("host-a");
-        assertNull(first.ask(ControlClient::status).cluster());
+        assertNull(first.ask(AgentCalls::status).cluster());
 
         Command.Result build = playbook();
         assertEquals(List.copyOf(nodes.keySet()), changed(build));

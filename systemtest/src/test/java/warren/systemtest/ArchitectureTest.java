@@ -228,25 +228,7 @@ final class ArchitectureTest {
 
     @Test
     void packagesHaveNoCycles() {
-        slices().matching("warren.(**)")
-                .should()
-                .beFreeOfCycles()
-                // This facade is exported, so it cannot move next to the routes that it calls.
-                .ignoreDependency(
-                        simpleNameEndingWith("ControlClient"),
-                        resideInAPackage("warren.control.api"))
-                .check(WARREN);
-    }
-
-    /// The exception above must not let the two clients depend on each other.
-    @Test
-    void theApiDoesNotUseItsFacade() {
-        noClasses()
-                .that()
-                .resideInAPackage("warren.control.api")
-                .should()
-                .dependOnClassesThat(simpleNameEndingWith("ControlClient"))
-                .check(WARREN);
+        slices().matching("warren.(**)").should().beFreeOfCycles().check(WARREN);
     }
 
     @Test

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 import warren.systemtest.explore.ScriptedCluster;
@@ -76,7 +76,7 @@ final class ClosedRelayPortTest {
         client.inContainer("b", "ping", "-c10", "-i0.2", "-w3", cluster.address("c"));
 
         entry.awaitProblem("drops all packets from WebSocket clients to its relay");
-        var problems = entry.ask(ControlClient::status).findings();
+        var problems = entry.ask(AgentCalls::status).findings();
         assertEquals(1, problems.size(), problems::toString);
         entry.machine().sh(problems.getFirst().command());
 

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Command;
 import warren.lab.Lan;
 import warren.lab.Nat;
@@ -93,7 +93,7 @@ final class CloudVmTest {
 
     private static void awaitTunnel(WarrenNode from, WarrenNode to) {
         to.await("its node runs", agent -> agent.status().node() != null);
-        String address = to.ask(ControlClient::status).node().address();
+        String address = to.ask(AgentCalls::status).node().address();
         from.await(
                 "it reaches " + to.machine().name(),
                 _ -> from.machine().succeeds("ping", "-c1", "-W1", address));

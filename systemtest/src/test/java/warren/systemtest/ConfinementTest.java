@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
@@ -64,7 +64,7 @@ final class ConfinementTest {
     }
 
     private static List<String> privileges(WarrenNode node) {
-        return node.ask(ControlClient::doctor).steps().stream()
+        return node.ask(AgentCalls::doctor).steps().stream()
                 .filter(it -> it.about().equals("privileges"))
                 .map(it -> it.text())
                 .toList();

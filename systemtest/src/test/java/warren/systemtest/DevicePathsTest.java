@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
 import warren.control.DeviceRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Docker;
 import warren.lab.Lan;
 import warren.lab.Laptop;
@@ -52,7 +52,7 @@ final class DevicePathsTest {
 
             assertDownloads(laptop, docker);
             assertTrue(
-                    gateway.ask(ControlClient::peers).stream()
+                    gateway.ask(AgentCalls::peers).stream()
                             .anyMatch(it -> it.path().equals("relayed by hub")));
         }
     }

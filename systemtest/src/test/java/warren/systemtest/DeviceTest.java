@@ -15,7 +15,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
 import warren.control.DetachRequest;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
@@ -23,6 +22,7 @@ import warren.control.DeviceStatus;
 import warren.control.Explanation;
 import warren.control.NewDevice;
 import warren.control.WhyRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Docker;
@@ -134,7 +134,7 @@ final class DeviceTest {
         laptop.awaitPing("db.warren.internal");
         assertTrue(laptop.reaches("db"));
         assertEquals(WEB, laptop.machine().sh("dig +short +tcp web.warren.internal").strip());
-        DeviceStatus listed = gateway.ask(ControlClient::devices).getFirst();
+        DeviceStatus listed = gateway.ask(AgentCalls::devices).getFirst();
         assertTrue(docker.sh("db", "getent ahostsv4 laptop").contains(listed.address()));
         other.assertReaches("web", listed.address());
         assertTrue(
@@ -158,7 +158,7 @@ final class DeviceTest {
         }
         assertFalse(why(gateway, "laptop", VAULT).good());
         assertTrue(
-                gateway.ask(ControlClient::doctor)
+                gateway.ask(AgentCalls::doctor)
                         .jsonText()
                         .contains("1 of 1 devices had a handshake"));
         String metrics =
@@ -193,7 +193,7 @@ final class DeviceTest {
                         !laptop.reaches(WEB)
                                 && agent.status().jsonText().contains("firewall-drops-devices"));
 
-        gateway.machine().sh(gateway.ask(ControlClient::status).findings().getFirst().command());
+        gateway.machine().sh(gateway.ask(AgentCalls::status).findings().getFirst().command());
         laptop.awaitPing(WEB);
         gateway.machine().sh("nft delete table inet own");
     }
@@ -205,7 +205,7 @@ final class DeviceTest {
         gateway.machine().sh("sysctl -qw net.ipv4.ip_forward=1");
         gateway.container("local", "10.100.0.4");
         gateway.awaitPing("local", PRINTER);
-        String gossip = other.ask(ControlClient::status).node().address();
+        String gossip = other.ask(AgentCalls::status).node().address();
         String guest = add("guest", ISOLATED, null).configuration();
 
         laptop.up(guest);
@@ -266,7 +266,7 @@ final class DeviceTest {
 
         laptop.up(gateway.machine().sh("cat /run/runner.conf"));
         laptop.awaitPing("staging.warren.internal");
-        assertReachesNoneOf(other.ask(ControlClient::status).node().address(), WEB, VAULT);
+        assertReachesNoneOf(other.ask(AgentCalls::status).node().address(), WEB, VAULT);
 
         gateway.warren("device", "remove", "runner").orFail();
         laptop.up(file);
@@ -330,7 +330,7 @@ final class DeviceTest {
         laptop.awaitPing(WEB);
         SteadyPing ping = new SteadyPing(laptop.machine(), WEB);
 
-        gateway.ask(ControlClient::rotate);
+        gateway.ask(AgentCalls::rotate);
         KeyRotations.rotate(List.of(gateway), () -> {});
         gateway.upgrade(Dist.launcher());
         laptop.awaitPing("db.warren.internal");
@@ -436,8 +436,8 @@ final class DeviceTest {
 
         String problem = "devices cannot resolve names";
         assertTrue(add("guest", null, null).warnings().toString().contains(problem));
-        assertTrue(gateway.ask(ControlClient::status).jsonText().contains(problem));
-        Explanation doctor = gateway.ask(ControlClient::doctor);
+        assertTrue(gateway.ask(AgentCalls::status).jsonText().contains(problem));
+        Explanation doctor = gateway.ask(AgentCalls::doctor);
         assertFalse(doctor.good());
         assertTrue(doctor.jsonText().contains(problem), doctor::jsonText);
         assertTrue(doctor.jsonText().contains("in use by perl (PID "), doctor::jsonText);
@@ -448,7 +448,7 @@ final class DeviceTest {
         gateway.ask(agent -> agent.removeDevice(new DeviceRef("guest")));
         laptop.awaitPing("db.warren.internal");
         assertEquals(WEB, laptop.machine().sh("dig +short +tcp web.warren.internal").strip());
-        assertFalse(gateway.ask(ControlClient::status).jsonText().contains("dns"));
+        assertFalse(gateway.ask(AgentCalls::status).jsonText().contains("dns"));
 
         machine.sh(
                 "nft 'table inet own { chain own { type filter hook input priority 0; udp dport 53 drop; }; }'");

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import warren.control.ControlClient;
 import warren.control.api.AgentClient;
 import warren.control.api.Routes;
 import warren.lab.Await;
@@ -79,7 +78,7 @@ record DiscoveryChecks(DockerCluster cluster) {
     }
 
     static void awaitReadiness(WarrenNode node, String container, String state) {
-        AgentClient agent = new AgentClient(node.machine().file(ControlClient.SOCKET.toString()));
+        AgentClient agent = new AgentClient(node.machine().file(AgentClient.SOCKET.toString()));
         node.await(
                 container + " is " + state,
                 _ ->

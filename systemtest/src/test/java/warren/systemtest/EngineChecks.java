@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.DockerCluster;
 import warren.lab.WarrenNode;
@@ -39,7 +39,7 @@ record EngineChecks(DockerCluster cluster, Deployment deployment) {
 
     private String nameOf(String address) {
         return Stream.of(cluster.a, cluster.b)
-                .flatMap(node -> node.ask(ControlClient::status).containers().stream())
+                .flatMap(node -> node.ask(AgentCalls::status).containers().stream())
                 .filter(container -> container.address().equals(address))
                 .findFirst()
                 .orElseThrow()

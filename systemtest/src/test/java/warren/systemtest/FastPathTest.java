@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.ControlClient;
 import warren.control.TrustRequest;
+import warren.control.api.AgentClient;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
@@ -100,7 +101,7 @@ final class FastPathTest {
                     "its path is " + path, agent -> agent.peers().getFirst().path().equals(path));
         }
         // A pass has chosen the path. This waits until it ends.
-        List.of(a, b).forEach(node -> node.ask(ControlClient::peers));
+        List.of(a, b).forEach(node -> node.ask(AgentCalls::peers));
     }
 
     @Test
@@ -109,7 +110,7 @@ final class FastPathTest {
         assertEquals(2, a.json("status").at("/fastPath/containers").asInt());
         assertTrue(a.warren("status").out().contains("active for 2 containers"));
         assertTrue(
-                a.ask(ControlClient::doctor).steps().stream()
+                a.ask(AgentCalls::doctor).steps().stream()
                         .anyMatch(
                                 it ->
                                         it.about().equals("fast path")
@@ -126,7 +127,7 @@ final class FastPathTest {
             Await.until(
                     "the agent reacts",
                     Duration.ofSeconds(20),
-                    () -> a.ask(ControlClient::fastPath).containers() == expected);
+                    () -> a.ask(AgentCalls::fastPath).containers() == expected);
         }
     }
 
@@ -332,7 +333,7 @@ final class FastPathTest {
                 a.machine()
                         .sh(
                                 "curl -fsS --noproxy '*' --unix-socket "
-                                        + ControlClient.SOCKET
+                                        + AgentClient.SOCKET
                                         + " localhost/metrics");
         return (long)
                 Double.parseDouble(

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
-import warren.control.ControlClient;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.RefusedException;
 import warren.control.Step;
 import warren.control.WhyRequest;
+import warren.lab.AgentCalls;
 import warren.lab.WarrenNode;
 
 /// Runs `status`, `doctor` and `why` on all nodes while a fault lasts, and collects the statements
@@ -59,7 +59,7 @@ record FaultAudit(FaultLab lab, Fault fault) {
     }
 
     private Explanation ask(WarrenNode node, String command) throws IOException {
-        ControlClient agent = node.control();
+        AgentCalls agent = node.control();
         return switch (command) {
             case "status" -> new Explanation(true, "", List.of(), agent.status().findings());
             case "doctor" -> agent.doctor();

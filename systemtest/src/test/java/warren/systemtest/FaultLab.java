@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import warren.control.ControlClient;
 import warren.control.Finding;
 import warren.control.JoinRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.CniPlugins;
 import warren.lab.Docker;
@@ -92,7 +92,7 @@ final class FaultLab implements AutoCloseable {
 
     /// Joins a node that has left, and attaches its container again.
     void rejoin(WarrenNode node, String name) {
-        String token = (node == b ? a : b).ask(ControlClient::token).token();
+        String token = (node == b ? a : b).ask(AgentCalls::token).token();
         node.ask(agent -> agent.join(new JoinRequest(token, name, List.of())));
         if (node != c) {
             String container = "c" + name;

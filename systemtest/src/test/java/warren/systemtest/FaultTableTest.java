@@ -20,13 +20,13 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import warren.control.ControlClient;
 import warren.control.Finding;
 import warren.control.PeerCount;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.WhyRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.WarrenNode;
 
@@ -132,18 +132,13 @@ final class FaultTableTest {
         Await.until(
                 "status says " + fault.words(),
                 TIMEOUT,
-                () ->
-                        lab.a
-                                .ask(ControlClient::status)
-                                .problems()
-                                .toString()
-                                .contains(fault.words()),
-                () -> lab.a.ask(ControlClient::status).jsonText());
+                () -> lab.a.ask(AgentCalls::status).problems().toString().contains(fault.words()),
+                () -> lab.a.ask(AgentCalls::status).jsonText());
         Map<String, String> falseCauses = new TreeMap<>(seenCodes);
         falseCauses
                 .keySet()
                 .removeIf(code -> fault.explains(code) || FaultAudit.UNDECIDED.contains(code));
-        Status status = lab.a.ask(ControlClient::status);
+        Status status = lab.a.ask(AgentCalls::status);
         System.out.printf(
                 "%s after %d s: %s%n",
                 fault, Duration.ofNanos(System.nanoTime() - start).toSeconds(), status.problems());
@@ -200,11 +195,11 @@ final class FaultTableTest {
     /// The target of `why`: the container on `b`, unless the fault has removed `b` or has left an
     /// old `c` behind.
     private static String target() {
-        if (lab.a.ask(ControlClient::status).peers() == null) {
+        if (lab.a.ask(AgentCalls::status).peers() == null) {
             return FaultLab.CB;
         }
         List<PeerStatus> peers =
-                lab.a.ask(ControlClient::peers).stream()
+                lab.a.ask(AgentCalls::peers).stream()
                         .filter(peer -> !peer.state().equals("left"))
                         .toList();
         List<PeerStatus> namesakes =
@@ -220,7 +215,7 @@ final class FaultTableTest {
     }
 
     /// A node that cannot run refuses `why`, with the line of its finding.
-    private static List<Finding> why(ControlClient agent, WhyRequest path) throws IOException {
+    private static List<Finding> why(AgentCalls agent, WhyRequest path) throws IOException {
         try {
             return agent.why(path).findings();
         } catch (RefusedException e) {
@@ -266,6 +261,6 @@ final class FaultTableTest {
     }
 
     private static Stream<Status> statuses() {
-        return lab.nodes().stream().map(node -> node.ask(ControlClient::status));
+        return lab.nodes().stream().map(node -> node.ask(AgentCalls::status));
     }
 }

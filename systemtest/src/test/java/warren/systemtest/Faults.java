@@ -5,7 +5,7 @@ import static warren.systemtest.Fault.fault;
 
 import java.util.List;
 import java.util.stream.Stream;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.WarrenNode;
 import warren.systemtest.Fault.Action;
 
@@ -328,13 +328,13 @@ final class Faults {
     }
 
     private static void forgetAsPrinted(FaultLab lab) {
-        String remedy = lab.a.ask(ControlClient::status).findings().getFirst().remedy();
+        String remedy = lab.a.ask(AgentCalls::status).findings().getFirst().remedy();
         lab.a.machine().sh(remedy.split("`", -1)[1]);
     }
 
     private static void followDoctorOnB(FaultLab lab) {
         lab.b
-                .ask(ControlClient::doctor)
+                .ask(AgentCalls::doctor)
                 .findings()
                 .forEach(finding -> lab.b.machine().sh(finding.command()));
     }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.NodeAddress;
-import warren.control.ControlClient;
 import warren.control.Finding;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Lan;
 import warren.lab.Machine;
@@ -52,7 +52,7 @@ final class HostRoutesTest {
     }
 
     private static List<Finding> findings(WarrenNode node) {
-        return node.ask(ControlClient::status).findings().stream()
+        return node.ask(AgentCalls::status).findings().stream()
                 .filter(finding -> finding.code().startsWith("route-"))
                 .toList();
     }

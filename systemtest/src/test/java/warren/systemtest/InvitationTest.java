@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Lan;
@@ -59,7 +59,7 @@ final class InvitationTest {
         issuer.stopAgent("KILL");
         issuer.startAgent();
         assertFails("already been used", join(loser));
-        assertEquals(1, issuer.ask(ControlClient::peers).size());
+        assertEquals(1, issuer.ask(AgentCalls::peers).size());
 
         var list = issuer.json("invite", "list");
         assertFalse((logs + list).contains("warren2."));

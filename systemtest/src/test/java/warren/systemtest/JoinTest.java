@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.cluster.join.JoinToken;
 import warren.cluster.secret.ClusterSecret;
-import warren.control.ControlClient;
 import warren.control.Status;
+import warren.lab.AgentCalls;
 import warren.lab.Capture;
 import warren.lab.Lan;
 import warren.lab.Machine;
@@ -50,8 +50,8 @@ final class JoinTest {
     }
 
     private static void assertBIsNotAMember() {
-        assertEquals(Status.State.UNINITIALISED, b.ask(ControlClient::status).state());
-        assertEquals(List.of(), a.ask(ControlClient::peers));
+        assertEquals(Status.State.UNINITIALISED, b.ask(AgentCalls::status).state());
+        assertEquals(List.of(), a.ask(AgentCalls::peers));
         assertFalse(a.log().contains("node joined"), a::log);
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Running;
 import warren.lab.Traffic;
@@ -49,7 +49,7 @@ final class KeyRotationKillTest {
             sites.start("userspace");
             WarrenNode node = sites.b;
             for (Step step : Step.values()) {
-                String before = node.ask(ControlClient::key).publicKey();
+                String before = node.ask(AgentCalls::key).publicKey();
                 Traffic traffic = new Traffic(sites);
                 rotateUntil(step, node);
                 assertEquals(

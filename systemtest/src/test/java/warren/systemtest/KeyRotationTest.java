@@ -10,7 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.KeyRotations;
 import warren.lab.Traffic;
 import warren.lab.TwoSites;
@@ -50,7 +50,7 @@ final class KeyRotationTest {
     }
 
     private static String key(WarrenNode node) {
-        return node.ask(ControlClient::key).publicKey();
+        return node.ask(AgentCalls::key).publicKey();
     }
 
     /// @param together whether all nodes rotate at once; otherwise the two ends alternate

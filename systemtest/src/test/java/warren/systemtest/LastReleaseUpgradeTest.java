@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
@@ -64,7 +64,7 @@ final class LastReleaseUpgradeTest {
     }
 
     private static List<Object> state(WarrenNode node) {
-        var status = node.ask(ControlClient::status);
+        var status = node.ask(AgentCalls::status);
         return List.of(
                 status.cluster(),
                 status.node().id(),

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
 import warren.control.LeaveRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
@@ -79,9 +79,9 @@ final class MixedVersionsTest {
     }
 
     private static void rotateKey(WarrenNode node) {
-        String before = node.ask(ControlClient::status).key().publicKey();
+        String before = node.ask(AgentCalls::status).key().publicKey();
         node.warren("key", "rotate").orFail();
-        assertNotEquals(before, node.ask(ControlClient::status).key().publicKey());
+        assertNotEquals(before, node.ask(AgentCalls::status).key().publicKey());
     }
 
     private void rotate(WarrenNode initiator, int epoch) {
@@ -105,13 +105,12 @@ final class MixedVersionsTest {
                 from.awaitPing(container(from), address(to));
                 awaitName(from, container(to), address(to));
             }
-            assertFalse(
-                    from.ask(ControlClient::status).problems().toString().contains("cannot read"));
+            assertFalse(from.ask(AgentCalls::status).problems().toString().contains("cannot read"));
             from.awaitHealthy();
         }
         Map<String, String> versions = new HashMap<>();
         for (WarrenNode node : nodes) {
-            String version = node.ask(ControlClient::status).node().version();
+            String version = node.ask(AgentCalls::status).node().version();
             assertTrue(version.matches("[0-9]+[.].*"), version);
             versions.put(node.machine().name(), version);
         }

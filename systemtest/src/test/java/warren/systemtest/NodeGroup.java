@@ -16,11 +16,11 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import warren.control.AttachRequest;
-import warren.control.ControlClient;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Footprint;
@@ -83,7 +83,7 @@ final class NodeGroup implements AutoCloseable {
     }
 
     private String token() {
-        return nodes.getFirst().ask(ControlClient::token).token();
+        return nodes.getFirst().ask(AgentCalls::token).token();
     }
 
     /// Makes a node leave, and join again as a new node through the first. Its container is not

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import warren.control.ControlClient;
+import warren.control.api.AgentClient;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
@@ -58,7 +58,7 @@ final class OldCluster implements AutoCloseable {
             node.machine().sh("ip addr add " + endpoint + "/24 dev eth0; ip netns add web");
             Await.until(
                     "the agent listens",
-                    () -> node.machine().succeeds("test", "-S", ControlClient.SOCKET.toString()));
+                    () -> node.machine().succeeds("test", "-S", AgentClient.SOCKET.toString()));
             String options = " --name " + node.machine().name() + " --endpoint " + endpoint;
             node.warrenReading(token, ((i == 0 ? "init" : "join -") + options).split(" ")).orFail();
             if (i == 0) {

@@ -4,8 +4,8 @@ package warren.systemtest;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
-import warren.control.ControlClient;
 import warren.control.PeerStatus;
+import warren.lab.AgentCalls;
 import warren.lab.WarrenNode;
 
 /// The paths to peers, as `warren peers` names them.
@@ -29,7 +29,7 @@ final class Paths {
     }
 
     /// @return `none` if the node does not know the peer
-    static String path(ControlClient agent, String to) throws IOException {
+    static String path(AgentCalls agent, String to) throws IOException {
         return agent.peers().stream()
                 .filter(peer -> peer.name().equals(to))
                 .map(PeerStatus::path)

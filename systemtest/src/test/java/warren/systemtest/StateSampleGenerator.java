@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Docker;
 import warren.lab.Fixtures;
 import warren.lab.Laptop;
@@ -94,7 +94,7 @@ final class StateSampleGenerator {
         node.machine().sh("ip addr add 192.168.0.6/24 dev eth0");
         node.configure("websocket = 443", "discovery = warren");
         node.startAgent();
-        String via = seed.ask(ControlClient::webSocket).url().replace("#", "/via#");
+        String via = seed.ask(AgentCalls::webSocket).url().replace("#", "/via#");
         node.warrenReading(seed.invitation(), "join", "-", "--name", "gateway", "--via", via)
                 .orFail();
         node.awaitAlivePeers(2);
@@ -108,7 +108,7 @@ final class StateSampleGenerator {
 
         ObjectNode reported = (ObjectNode) node.json("status");
         reported.put("time", Instant.now().toString()).put("via", via).put("laptop", laptop);
-        reported.put("seed", seed.ask(ControlClient::status).node().id());
+        reported.put("seed", seed.ask(AgentCalls::status).node().id());
         reported.set("devices", node.json("device", "list"));
         cluster.status.put(node, reported);
         return node;

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
 import warren.control.PeerCount;
 import warren.control.Status;
+import warren.control.api.AgentClient;
 import warren.lab.Command;
 import warren.lab.Lan;
 import warren.lab.Scenario;
@@ -123,7 +123,7 @@ final class StatusTest {
     @Test
     @Order(4)
     void anAgentRestoresItsSocketAndItsLock() {
-        a.machine().sh("rm /run/warren/*.lock " + ControlClient.SOCKET);
+        a.machine().sh("rm /run/warren/*.lock " + AgentClient.SOCKET);
         a.await("it answers again", agent -> agent.status() != null);
         var teardown = a.warren("teardown");
         assertTrue(teardown.err().contains("stop the agent first"), teardown::toString);

@@ -4,8 +4,8 @@ package warren.systemtest;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import warren.control.ControlClient;
 import warren.control.PeerStatus;
+import warren.lab.AgentCalls;
 import warren.lab.LabException;
 import warren.lab.WarrenNode;
 import warren.systemtest.explore.Pause;
@@ -37,7 +37,7 @@ final class Stopwatch {
         return until(
                 promise,
                 () ->
-                        node.ask(ControlClient::status).findings().stream()
+                        node.ask(AgentCalls::status).findings().stream()
                                 .anyMatch(it -> it.code().equals(code)));
     }
 
@@ -47,7 +47,7 @@ final class Stopwatch {
         return until(
                 promise,
                 () ->
-                        node.ask(ControlClient::peers).stream()
+                        node.ask(AgentCalls::peers).stream()
                                 .anyMatch(it -> it.name().equals(peer) && condition.test(it)));
     }
 }

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import warren.control.ControlClient;
 import warren.control.PeerStatus;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.WarrenNode;
 import warren.systemtest.explore.Pause;
@@ -148,7 +148,7 @@ record TimerTrials(RecoveryTable table, Trials<ScriptedCluster> trials) {
         WarrenNode alder = cluster.node("alder");
         BooleanSupplier listed =
                 () ->
-                        alder.ask(ControlClient::containers).stream()
+                        alder.ask(AgentCalls::containers).stream()
                                 .anyMatch(it -> "gone".equals(it.name()));
         alder.container("gone", null);
         Await.until("the container is listed", listed);

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Lan;
@@ -54,7 +54,7 @@ final class UnattendedClusterTest {
         first.warren("secret", "rotate").orFail();
         nodes.stream().map(provision).forEach(CloudInitFile::awaitSuccess);
         first.awaitAlivePeers(4);
-        assertEquals(2, first.ask(ControlClient::secret).epoch());
+        assertEquals(2, first.ask(AgentCalls::secret).epoch());
         for (WarrenNode node : nodes) {
             assertFalse(node.log().contains(secret));
         }
@@ -93,7 +93,7 @@ final class UnattendedClusterTest {
                 late.warrenReading(secret, "join", "--secret-file", "-", "--via", "10.9.0.2"));
         late.warrenReading(machine.sh("cat /run/out/invitation"), "join", "-").orFail();
         first.awaitAlivePeers(1);
-        assertEquals(2, late.ask(ControlClient::secret).epoch());
+        assertEquals(2, late.ask(AgentCalls::secret).epoch());
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Lan;
 import warren.lab.Office;
@@ -49,7 +49,7 @@ final class WebSocketFaultsTest {
                     nodes.stream()
                             .sorted(
                                     Comparator.comparing(
-                                            it -> it.ask(ControlClient::status).node().id()))
+                                            it -> it.ask(AgentCalls::status).node().id()))
                             .toList();
             WarrenNode middle = byId.get(1);
             Office office = offices.get(nodes.indexOf(middle));
@@ -98,7 +98,7 @@ final class WebSocketFaultsTest {
             blocked.joinByInvitation(entry);
             Interruption.containers(blocked, member);
             Stream.of("entry", "spare").forEach(it -> Paths.await(blocked, it, "websocket"));
-            String key = blocked.ask(ControlClient::key).publicKey();
+            String key = blocked.ask(AgentCalls::key).publicKey();
             for (WarrenNode relay : List.of(entry, spare)) {
                 relay.await(
                         "it relays",

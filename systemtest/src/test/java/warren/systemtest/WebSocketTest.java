@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.control.ControlClient;
 import warren.control.Explanation;
 import warren.control.SecretStatus;
 import warren.control.WhyRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.KeyRotations;
@@ -115,8 +115,7 @@ final class WebSocketTest {
         assertTrue(
                 metrics.matches("(?s).*\nwarren_paths.[^\n]*kind=.websocket[^\n]* 2[.\n].*"),
                 metrics);
-        assertTrue(
-                entry.ask(ControlClient::webSocket).url().matches("wss://10.9.0.1#[0-9a-f]{64}"));
+        assertTrue(entry.ask(AgentCalls::webSocket).url().matches("wss://10.9.0.1#[0-9a-f]{64}"));
     }
 
     @Test
@@ -176,7 +175,7 @@ final class WebSocketTest {
     @Order(4)
     void keysAndTheSecretRotate() {
         KeyRotations.rotate(nodes(), () -> {});
-        blocked.ask(ControlClient::rotate);
+        blocked.ask(AgentCalls::rotate);
         awaitEpoch(2, nodes());
         blocked.awaitPing("c", "10.100.0.4");
         blocked.awaitPing("c", "10.100.0.6");
@@ -189,7 +188,7 @@ final class WebSocketTest {
         blocked.machine().reboot();
         entry.awaitAlivePeers(2);
         KeyRotations.rotate(List.of(entry, member), () -> {});
-        entry.ask(ControlClient::rotate);
+        entry.ask(AgentCalls::rotate);
         awaitEpoch(3, List.of(entry, member, second));
 
         blocked.startAgent();
@@ -229,7 +228,7 @@ final class WebSocketTest {
             Explanation why = blocked.ask(agent -> agent.why(new WhyRequest(null, peer)));
             assertTrue(why.verdict().contains("cannot connect to the entry point"), why::toString);
         }
-        List<String> problems = blocked.ask(ControlClient::status).problems();
+        List<String> problems = blocked.ask(AgentCalls::status).problems();
         assertEquals(1, problems.size(), problems::toString);
 
         // A client that is disconnected still needs its entry point to return. The ping gets no

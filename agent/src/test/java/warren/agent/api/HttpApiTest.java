@@ -29,7 +29,6 @@ import warren.agent.problem.ProblemCode;
 import warren.agent.problem.ProblemException;
 import warren.control.ClusterContainer;
 import warren.control.CniSetup;
-import warren.control.ControlClient;
 import warren.control.DockerNetwork;
 import warren.control.Message;
 import warren.control.NodeRef;
@@ -46,6 +45,7 @@ import warren.control.api.RefusalDetail;
 import warren.control.api.Route;
 import warren.control.api.Routes;
 import warren.control.api.StatusDetail;
+import warren.lab.AgentCalls;
 
 /// The server and the client together, over a real Unix socket.
 @Timeout(180)
@@ -71,7 +71,7 @@ class HttpApiTest {
 
     @Test
     void requestsAndResponsesOfEachShapeRoundTrip() throws IOException {
-        ControlClient client = new ControlClient(socket);
+        AgentCalls client = new AgentCalls(socket);
         assertEquals(new Token("token"), client.token());
         node.routes.add(Routes.EVICT, request -> new NodeRef(request.node(), "i"));
         assertEquals(new NodeRef("b", "i"), client.evict(new NodeRequest("b")));
@@ -140,7 +140,7 @@ class HttpApiTest {
     void reportsARefusalInOneLine() {
         node.failure = new RefusedException(new Problem("not now", "later"));
         RefusedException e =
-                assertThrows(RefusedException.class, () -> new ControlClient(socket).token());
+                assertThrows(RefusedException.class, () -> new AgentCalls(socket).token());
         assertEquals("not now; later", e.getMessage());
     }
 
@@ -154,7 +154,7 @@ class HttpApiTest {
                         .asRetryable();
         node.failure = sent.exception();
         RefusedException e =
-                assertThrows(RefusedException.class, () -> new ControlClient(socket).token());
+                assertThrows(RefusedException.class, () -> new AgentCalls(socket).token());
         assertEquals(sent, RefusalDetail.of(e));
         assertEquals(
                 new Problem("not now (busy)", "wait; look: `warren status`", true),
@@ -165,7 +165,7 @@ class HttpApiTest {
     void reportsAnIoErrorInOneLine() {
         node.failure = new IOException("the disk is full");
         RefusedException e =
-                assertThrows(RefusedException.class, () -> new ControlClient(socket).token());
+                assertThrows(RefusedException.class, () -> new AgentCalls(socket).token());
         assertEquals("the disk is full", e.getMessage());
     }
 
@@ -178,7 +178,7 @@ class HttpApiTest {
                         .fix("free space");
         node.failure = new ProblemException(problem, null);
         RefusedException e =
-                assertThrows(RefusedException.class, () -> new ControlClient(socket).token());
+                assertThrows(RefusedException.class, () -> new AgentCalls(socket).token());
         assertEquals(problem.line(), e.getMessage());
         assertEquals(problem.evidence(), RefusalDetail.of(e).evidence());
         assertEquals(problem.remedies(), RefusalDetail.of(e).remedies());
@@ -193,7 +193,7 @@ class HttpApiTest {
         String tooLong = "POST /v1/attach HTTP/1.1\r\nHost: x\r\nContent-Length: 99999999\r\n\r\n";
         assertTrue(say(tooLong).startsWith("HTTP/1.1 413"));
         String _ = say("\u0000\u0001 nonsense\r\n\r\n");
-        assertEquals(new Token("token"), new ControlClient(socket).token());
+        assertEquals(new Token("token"), new AgentCalls(socket).token());
     }
 
     /// `socat` reads until the end, and so does `curl` if a response has no length.

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import warren.control.ControlClient;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Lan;
 import warren.lab.Laptop;
 import warren.lab.Nat;
@@ -45,7 +45,7 @@ class KernelDeviceTest {
             laptop.awaitPing("db.warren.internal");
             assertTrue(laptop.machine().sh("ip -d link show warren").contains("wireguard"));
             assertTrue(gateway.machine().sh("ip -d link show wrdev").contains("wireguard"));
-            assertTrue(gateway.ask(ControlClient::devices).getFirst().rxBytes() > 0);
+            assertTrue(gateway.ask(AgentCalls::devices).getFirst().rxBytes() > 0);
 
             // Without keepalives or unanswered data, the laptop never starts a handshake.
             laptop.machine()
@@ -57,7 +57,7 @@ class KernelDeviceTest {
                     "the gateway reconnects",
                     agent -> agent.devices().getFirst().lastHandshakeSeconds() != null);
 
-            String address = other.ask(ControlClient::status).containers().getFirst().address();
+            String address = other.ask(AgentCalls::status).containers().getFirst().address();
 
             gateway.ask(agent -> agent.removeDevice(new DeviceRef("laptop")));
             assertFalse(laptop.reaches(address));

@@ -4,8 +4,8 @@ package warren.agent.node;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import warren.control.ControlClient;
 import warren.control.DetachRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 
@@ -67,7 +67,7 @@ final class KernelPair implements BeforeEachCallback, AfterEachCallback {
     }
 
     private static void removeContainers(WarrenNode node) {
-        for (var container : node.ask(ControlClient::status).containers()) {
+        for (var container : node.ask(AgentCalls::status).containers()) {
             node.ask(agent -> agent.detach(new DetachRequest(container.name())));
         }
         node.machine().sh("ip -all netns delete");

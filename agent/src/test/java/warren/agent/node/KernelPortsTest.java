@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import warren.control.ControlClient;
 import warren.control.LeaveRequest;
+import warren.lab.AgentCalls;
 import warren.lab.Await;
 import warren.lab.Machine;
 import warren.lab.Running;
@@ -117,11 +117,11 @@ class KernelPortsTest {
 
     /// Waits until the kernel's tunnel has its port and carries traffic, and `status` is clean.
     private static void awaitTunnel(WarrenNode node, WarrenNode peer) {
-        String address = peer.ask(ControlClient::status).node().address();
+        String address = peer.ask(AgentCalls::status).node().address();
         node.await(
                 "it reaches its peer", _ -> node.machine().succeeds("ping", "-c1", "-W1", address));
         node.awaitHealthy();
-        assertEquals("kernel", node.ask(ControlClient::status).node().tunnel());
+        assertEquals("kernel", node.ask(AgentCalls::status).node().tunnel());
         assertEquals("51820", node.machine().sh("wg show wg0 listen-port").strip());
     }
 }

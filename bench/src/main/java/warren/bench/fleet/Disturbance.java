@@ -4,8 +4,8 @@ package warren.bench.fleet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import warren.control.ControlClient;
 import warren.control.JoinRequest;
+import warren.lab.AgentCalls;
 
 /// Something that happens to a cluster, and the wait until the cluster has coped with it.
 abstract class Disturbance {
@@ -73,7 +73,7 @@ abstract class Disturbance {
 
         @Override
         void run() {
-            String old = testbed.node.ask(ControlClient::rotateKey).publicKey();
+            String old = testbed.node.ask(AgentCalls::rotateKey).publicKey();
             testbed.awaitMembers(
                     "all members have the new key",
                     view -> view.key() != null && !old.equals(view.key()));
@@ -89,7 +89,7 @@ abstract class Disturbance {
 
         @Override
         void run() {
-            testbed.node.ask(ControlClient::rotate);
+            testbed.node.ask(AgentCalls::rotate);
             testbed.awaitAgent(
                     "all members hold the new secret",
                     agent -> agent.secret().ready() == testbed.size);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import warren.bench.fleet.Testbed.Deaths;
 import warren.bench.fleet.Testbed.Usage;
 import warren.bench.fleet.members.FleetLayout;
-import warren.control.ControlClient;
+import warren.lab.AgentCalls;
 import warren.lab.Footprint;
 import warren.lab.Resources;
 
@@ -178,13 +178,13 @@ public final class FleetBenchmark {
     }
 
     private static int problems(Testbed testbed) {
-        List<String> problems = testbed.node.ask(ControlClient::status).problems();
+        List<String> problems = testbed.node.ask(AgentCalls::status).problems();
         problems.forEach(System.err::println);
         return problems.size();
     }
 
     private static int missingNames(Testbed testbed) {
         int published = FleetLayout.NAMES_PER_MEMBER * (testbed.size - 1);
-        return published - testbed.node.ask(ControlClient::containers).size();
+        return published - testbed.node.ask(AgentCalls::containers).size();
     }
 }

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import warren.control.ControlClient;
+import warren.control.api.AgentClient;
+import warren.control.api.Routes;
 
 /// One node: a network namespace, a mount namespace with the private directories, and the agent in
 /// them. Confined to the demo's thread.
@@ -118,13 +119,13 @@ final class DemoNode {
                     if (!started.isAlive()) {
                         throw new DemoException("it exited with code " + started.exitValue());
                     }
-                    return client().status() != null;
+                    return agent().call(Routes.STATUS) != null;
                 });
     }
 
     /// The agent's API, reached through the node's mount namespace.
-    ControlClient client() {
-        return new ControlClient(Path.of("/proc/" + holderPid + "/root" + ControlClient.SOCKET));
+    AgentClient agent() {
+        return new AgentClient(Path.of("/proc/" + holderPid + "/root" + AgentClient.SOCKET));
     }
 
     /// Runs `warren …` on the node, as an operator would.

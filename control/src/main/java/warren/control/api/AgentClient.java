@@ -16,7 +16,11 @@ import warren.control.RefusedException;
 import warren.control.http.UnixHttp;
 
 /// Sends requests to the agent, and turns its failures into messages for the user.
+/// Thread-safe: every call opens a connection and closes it.
 public final class AgentClient {
+    /// Where the agent of this node listens.
+    public static final Path SOCKET = Path.of("/run/warren/agent.sock");
+
     /// The file next to the socket that holds the agent's PID from startup on.
     public static final String LOCK = "agent.lock";
 

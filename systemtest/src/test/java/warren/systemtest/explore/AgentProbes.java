@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import warren.control.ControlClient;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
 import warren.control.api.AgentClient;
@@ -69,7 +68,7 @@ final class AgentProbes implements Probes {
 
     @Override
     public Answer why(String node, WhyRequest request) {
-        Path socket = testbed.site(node).machine().file(ControlClient.SOCKET.toString());
+        Path socket = testbed.site(node).machine().file(AgentClient.SOCKET.toString());
         try {
             WhyDetail why = new AgentClient(socket).call(Routes.WHY, request);
             // The verdict names only the cause of the first failed row.

@@ -2,18 +2,18 @@
 package warren.systemtest.explore;
 
 import java.util.List;
-import warren.control.ControlClient;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.WhyRequest;
+import warren.lab.AgentCalls;
 
 /// Asks the agents through their API sockets, as the commands do, which saves a JVM per question.
 record AgentReports(Testbed testbed) implements Reports {
     @Override
     public List<Finding> status(String node) {
-        Status status = testbed.node(node).ask(ControlClient::status);
+        Status status = testbed.node(node).ask(AgentCalls::status);
         if (!status.findings().isEmpty()
                 || (status.problems().isEmpty() && status.state() == Status.State.JOINED)) {
             return status.findings();
@@ -24,7 +24,7 @@ record AgentReports(Testbed testbed) implements Reports {
 
     @Override
     public Explanation doctor(String node) {
-        return testbed.node(node).ask(ControlClient::doctor);
+        return testbed.node(node).ask(AgentCalls::doctor);
     }
 
     @Override

@@ -15,8 +15,8 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import warren.control.ControlClient;
 import warren.control.PeerStatus;
+import warren.lab.AgentCalls;
 
 /// One `check` step: sends traffic between all pairs until each has a verdict, and then judges the
 /// agents' reports while the traffic continues. [WhyJudge] runs last, with traffic of its own.
@@ -151,7 +151,7 @@ final class Check {
     }
 
     private void observe(String node) {
-        List<PeerStatus> listed = testbed.node(node).ask(ControlClient::peers);
+        List<PeerStatus> listed = testbed.node(node).ask(AgentCalls::peers);
         members.addPeers(node, listed.stream().map(PeerStatus::name).toList(), seconds());
         notePeers(node, listed);
         listed.stream()

@@ -13,9 +13,9 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import warren.control.ControlClient;
 import warren.control.Explanation;
 import warren.control.PeerStatus;
+import warren.lab.AgentCalls;
 import warren.lab.LabException;
 import warren.lab.WarrenNode;
 
@@ -51,15 +51,15 @@ record Evidence(Path directory) {
             return;
         }
         StringBuilder text = new StringBuilder();
-        text.append(section("status", () -> node.ask(ControlClient::status).jsonText()));
+        text.append(section("status", () -> node.ask(AgentCalls::status).jsonText()));
         text.append(
                 section(
                         "peers",
                         () ->
                                 lines(
-                                        node.ask(ControlClient::peers).stream()
+                                        node.ask(AgentCalls::peers).stream()
                                                 .map(PeerStatus::jsonText))));
-        text.append(section("doctor", () -> format(node.ask(ControlClient::doctor))));
+        text.append(section("doctor", () -> format(node.ask(AgentCalls::doctor))));
         Set<List<Object>> kinds = new HashSet<>();
         world.pairs().stream()
                 .flatMap(pair -> Stream.of(pair, pair.reversed()))

@@ -4,7 +4,6 @@ package warren.systemtest.explore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import warren.control.ControlClient;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
 import warren.control.JoinRequest;
@@ -15,6 +14,7 @@ import warren.control.TrustRequest;
 import warren.control.api.AgentClient;
 import warren.control.api.EphemeralJoinRequest;
 import warren.control.api.Routes;
+import warren.lab.AgentCalls;
 import warren.lab.Laptop;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
@@ -42,8 +42,8 @@ record Operator(Testbed testbed) {
                                             new TrustRequest(
                                                     Testbed.PUBLIC_LAN,
                                                     step.verb() == Step.Verb.DISTRUST)));
-            case ROTATE_KEY -> node.ask(ControlClient::rotateKey);
-            case ROTATE_SECRET -> node.ask(ControlClient::rotate);
+            case ROTATE_KEY -> node.ask(AgentCalls::rotateKey);
+            case ROTATE_SECRET -> node.ask(AgentCalls::rotate);
             case RESTART -> {
                 node.stopAgent("TERM");
                 node.startAgent();
@@ -79,7 +79,7 @@ record Operator(Testbed testbed) {
         var request =
                 new EphemeralJoinRequest(
                         new JoinRequest(invitation, model.name(), List.of()), model.forgetAfter());
-        var agent = new AgentClient(node.machine().file(ControlClient.SOCKET.toString()));
+        var agent = new AgentClient(node.machine().file(AgentClient.SOCKET.toString()));
         node.ask(_ -> agent.call(Routes.JOIN_EPHEMERAL, request));
     }
 
@@ -133,7 +133,7 @@ record Operator(Testbed testbed) {
 
     /// Waits until every member has acted, because from then on the node's traffic is forbidden.
     private void evict(World world, WarrenNode issuer, String evicted) {
-        String key = testbed.node(evicted).ask(ControlClient::status).node().publicKey();
+        String key = testbed.node(evicted).ask(AgentCalls::status).node().publicKey();
         issuer.ask(agent -> agent.evict(new NodeRequest(evicted)));
         for (Node member : world.nodes()) {
             WarrenNode node = testbed.node(member.name());

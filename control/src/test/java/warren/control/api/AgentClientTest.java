@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.control;
+package warren.control.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -27,10 +27,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import warren.control.DetachRequest;
+import warren.control.Problem;
+import warren.control.RefusedException;
+import warren.control.Status;
 
 /// The client against a server that sends exactly what the test wants, valid or not.
 @Timeout(180)
-class ControlClientTest {
+class AgentClientTest {
     @TempDir Path directory;
 
     private Path socket;
@@ -52,14 +56,16 @@ class ControlClientTest {
     void readsAFragmentedResponse() throws IOException {
         String body = Status.uninitialised(List.of()).jsonText();
         CompletableFuture<String> request = answer(ok(body), 3);
-        assertEquals(Status.State.UNINITIALISED, new ControlClient(socket).status().state());
+        assertEquals(
+                Status.State.UNINITIALISED,
+                new AgentClient(socket).call(Routes.STATUS).status().state());
         assertTrue(request.join().startsWith("GET /v1/status HTTP/1.1\r\n"));
     }
 
     @Test
     void sendsTheCompleteRequest() throws IOException {
         CompletableFuture<String> request = answer(ok("{}"), 1000);
-        new ControlClient(socket).detach(new DetachRequest("c1"));
+        new AgentClient(socket).call(Routes.DETACH, new DetachRequest("c1"));
         assertTrue(request.join().endsWith("\r\n\r\n{\"name\":\"c1\"}"), request.join());
     }
 
@@ -68,7 +74,8 @@ class ControlClientTest {
         String problem = new Problem("no such thing", "try another").jsonText();
         answer(reply("409 Conflict", problem), 1000);
         RefusedException e =
-                assertThrows(RefusedException.class, () -> new ControlClient(socket).token());
+                assertThrows(
+                        RefusedException.class, () -> new AgentClient(socket).call(Routes.TOKEN));
         assertEquals("no such thing; try another", e.getMessage());
     }
 
@@ -76,7 +83,8 @@ class ControlClientTest {
     void anErrorWithoutAProblemNamesItsStatus() {
         answer(reply("500 Oops", "boom"), 1000);
         RefusedException e =
-                assertThrows(RefusedException.class, () -> new ControlClient(socket).token());
+                assertThrows(
+                        RefusedException.class, () -> new AgentClient(socket).call(Routes.TOKEN));
         assertEquals("the agent answered with HTTP status 500", e.getMessage());
     }
 
@@ -85,7 +93,10 @@ class ControlClientTest {
         RefusedException e =
                 assertThrows(
                         RefusedException.class,
-                        () -> new ControlClient(directory.resolve("none.sock")).status());
+                        () ->
+                                new AgentClient(directory.resolve("none.sock"))
+                                        .call(Routes.STATUS)
+                                        .status());
         assertTrue(e.getMessage().contains("the agent is not running"), e.getMessage());
         assertTrue(e.getMessage().contains("warren agent"), e.getMessage());
     }
@@ -101,9 +112,10 @@ class ControlClientTest {
             }
             ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
             Files.writeString(directory.resolve("agent.lock"), pid);
-            var client = new ControlClient(directory.resolve("none.sock"));
+            var client = new AgentClient(directory.resolve("none.sock"));
             assertTimeoutPreemptively(
-                    Duration.ofSeconds(25), () -> assertThrows(IOException.class, client::status));
+                    Duration.ofSeconds(25),
+                    () -> assertThrows(IOException.class, () -> client.call(Routes.STATUS)));
         } finally {
             parent.descendants().forEach(ProcessHandle::destroyForcibly);
             parent.destroyForcibly();
@@ -120,7 +132,7 @@ class ControlClientTest {
                 CompletableFuture.supplyAsync(
                         () -> {
                             try {
-                                return new ControlClient(socket).status();
+                                return new AgentClient(socket).call(Routes.STATUS).status();
                             } catch (IOException e) {
                                 throw new UncheckedIOException(e);
                             }
@@ -135,7 +147,9 @@ class ControlClientTest {
     void aStaleSocketMeansThatNoAgentRuns() throws IOException {
         server.close();
         RefusedException e =
-                assertThrows(RefusedException.class, () -> new ControlClient(socket).status());
+                assertThrows(
+                        RefusedException.class,
+                        () -> new AgentClient(socket).call(Routes.STATUS).status());
         assertTrue(e.getMessage().contains("the agent is not running"), e.getMessage());
     }
 
@@ -156,7 +170,7 @@ class ControlClientTest {
             answer(bad, 1000);
             assertThrows(
                     IOException.class,
-                    () -> new ControlClient(socket).detach(new DetachRequest("x")));
+                    () -> new AgentClient(socket).call(Routes.DETACH, new DetachRequest("x")));
         }
     }
 

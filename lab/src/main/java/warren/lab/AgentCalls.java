@@ -1,35 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.control;
+package warren.lab;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import warren.control.AddressReport;
+import warren.control.AttachRequest;
+import warren.control.Attachment;
+import warren.control.ClusterContainer;
+import warren.control.CniSetup;
+import warren.control.ContainerRule;
+import warren.control.DetachRequest;
+import warren.control.Detachment;
+import warren.control.DeviceRef;
+import warren.control.DeviceRequest;
+import warren.control.DeviceStatus;
+import warren.control.DockerNetwork;
+import warren.control.EndpointRequest;
+import warren.control.Endpoints;
+import warren.control.Explanation;
+import warren.control.FastPathStatus;
+import warren.control.InitRequest;
+import warren.control.InvitationStatus;
+import warren.control.InviteRequest;
+import warren.control.JoinRequest;
+import warren.control.KeyStatus;
+import warren.control.LeaveRequest;
+import warren.control.Membership;
+import warren.control.NetworkReport;
+import warren.control.NetworkRequest;
+import warren.control.NewDevice;
+import warren.control.NewInvitation;
+import warren.control.NodeRef;
+import warren.control.NodeRequest;
+import warren.control.PeerStatus;
+import warren.control.PingReport;
+import warren.control.ProtectedAttachRequest;
+import warren.control.SecretStatus;
+import warren.control.Status;
+import warren.control.Token;
+import warren.control.Trust;
+import warren.control.TrustRequest;
+import warren.control.WebSocketStatus;
+import warren.control.WhyRequest;
 import warren.control.api.AgentClient;
 import warren.control.api.ContainerDetail;
 import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
-import warren.control.api.RowDetail;
 
-/// The client of the agent's API, over its Unix socket. Thread-safe: every call opens a connection
-/// and closes it.
-///
-/// Every method throws [RefusedException] if the agent refuses or is not running; its message is
-/// one line to print. It throws another [IOException] if the connection itself failed.
-public final class ControlClient {
-    /// Where the agent of this node listens.
-    public static final Path SOCKET = Path.of("/run/warren/agent.sock");
-
-    /// The file next to the socket that holds the agent's PID from startup on.
-    public static final String LOCK = AgentClient.LOCK;
-
+/// The routes of an [AgentClient] as methods, so that a test can pass one as a method reference.
+public final class AgentCalls {
     private final AgentClient http;
 
-    public ControlClient(Path socket) {
+    public AgentCalls(Path socket) {
         this.http = new AgentClient(socket);
-    }
-
-    public static ControlClient local() {
-        return new ControlClient(SOCKET);
     }
 
     public Membership init(InitRequest request) throws IOException {
@@ -52,16 +76,10 @@ public final class ControlClient {
         return http.call(Routes.INVITATIONS);
     }
 
-    public InvitationStatus revokeInvitation(RevokeRequest request) throws IOException {
-        return http.call(Routes.REVOKE_INVITATION, request);
-    }
-
-    /// Older agents respond with 404.
     public FastPathStatus fastPath() throws IOException {
         return http.call(Routes.FAST_PATH);
     }
 
-    /// Older agents respond with 404.
     public WebSocketStatus webSocket() throws IOException {
         return http.call(Routes.WEBSOCKET);
     }
@@ -77,11 +95,6 @@ public final class ControlClient {
 
     public SecretStatus secret() throws IOException {
         return http.call(Routes.SECRET);
-    }
-
-    /// The unreachable members that lack the newest secret. Older agents respond with 404.
-    public List<LaggingNode> laggingNodes() throws IOException {
-        return http.call(Routes.LAGGING_NODES);
     }
 
     public SecretStatus rotate() throws IOException {
@@ -135,11 +148,6 @@ public final class ControlClient {
         return http.call(Routes.WHY, request).explanation();
     }
 
-    /// Asks nodes for their paths. Those that do not answer are omitted.
-    public List<MatrixRow> matrix(MatrixRequest request) throws IOException {
-        return http.call(Routes.MATRIX, request).stream().map(RowDetail::row).toList();
-    }
-
     public PingReport ping(NodeRequest request) throws IOException {
         return http.call(Routes.PING, request).report();
     }
@@ -157,12 +165,11 @@ public final class ControlClient {
         return http.call(Routes.ATTACH, request);
     }
 
-    /// Older agents respond with 404, and attach nothing.
     public Attachment attachProtected(ProtectedAttachRequest request) throws IOException {
         return http.call(Routes.ATTACH_PROTECTED, request);
     }
 
-    /// The access rules of all nodes' containers. Older agents respond with 404.
+    /// The access rules of all nodes' containers.
     public List<ContainerRule> rules() throws IOException {
         return http.call(Routes.RULES);
     }
@@ -183,11 +190,7 @@ public final class ControlClient {
         return http.call(Routes.CREATE_NETWORK, request).get();
     }
 
-    public NetworkReport removeNetwork(NetworkRequest request) throws IOException {
-        return http.call(Routes.REMOVE_NETWORK, request);
-    }
-
-    /// The devices whose gateway is this node. Older agents respond with 404.
+    /// The devices whose gateway is this node.
     public List<DeviceStatus> devices() throws IOException {
         return http.call(Routes.DEVICES);
     }
