@@ -4,7 +4,6 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.control.CniSetup;
-import warren.control.api.CniDetail;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
 
@@ -26,30 +25,30 @@ final class CniCommand {
         if (enable) {
             PodmanBackend.letPodmanSelect();
         }
-        Outcome<CniDetail> outcome =
+        Outcome<CniSetup> outcome =
                 console.agent().call(enable ? Routes.ENABLE_CNI : Routes.DISABLE_CNI);
-        CniDetail detail = outcome.get();
+        CniSetup setup = outcome.get();
         if (arguments.has(Option.JSON)) {
             console.out().println(outcome.jsonText());
         } else if (enable) {
-            describe(detail).print(console.out());
-        } else if (Boolean.TRUE.equals(detail.edited())) {
+            describe(setup).print(console.out());
+        } else if (setup.edited()) {
             console.out()
                     .println(
                             "kept your configuration as "
-                                    + detail.setup().file()
+                                    + setup.file()
                                     + "; `warren cni enable` restores it");
         }
         return Exit.DONE;
     }
 
-    private static KeyValueTable describe(CniDetail detail) {
-        CniSetup setup = detail.setup();
-        boolean edited = Boolean.TRUE.equals(detail.edited());
+    private static KeyValueTable describe(CniSetup setup) {
+
+        boolean edited = setup.edited();
         KeyValueTable facts = new KeyValueTable();
         facts.add("network", setup.name());
         facts.add("configuration", setup.file() + (edited ? " (edited, so left as it is)" : ""));
-        String first = detail.defaultFile();
+        String first = setup.defaultFile();
         if (first != null) {
             facts.add(
                     "default",

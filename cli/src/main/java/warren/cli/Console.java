@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.control.RefusedException;
 import warren.control.api.AgentClient;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 import warren.control.api.ReportText;
 import warren.control.text.UserText;
@@ -128,7 +127,7 @@ record Console(
 
     /// Prints the agent's reason for a failure.
     void printError(RefusedException refused) {
-        errors().print("warren: ", RefusalDetail.of(refused));
+        errors().print("warren: ", refused.problem());
     }
 
     /// Prints the line that goes with [Exit#FAILED]. It may repeat an argument, so it is

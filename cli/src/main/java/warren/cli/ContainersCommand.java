@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
 import warren.control.Message;
 import warren.control.api.AgentClient;
-import warren.control.api.ContainerDetail;
 import warren.control.api.Routes;
 import warren.control.api.SharedContainer;
 import warren.control.text.Printable;
@@ -37,7 +37,7 @@ final class ContainersCommand {
     /// @param rule null if the container has no access rule
     /// @param shared the container itself if it is shared, and its shared sidecars
     private record Row(
-            ContainerDetail detail, @Nullable String rule, List<SharedContainer> shared) {}
+            ClusterContainer container, @Nullable String rule, List<SharedContainer> shared) {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
         List<Row> rows = rows(console.agent());
@@ -52,7 +52,7 @@ final class ContainersCommand {
     }
 
     private static List<Row> rows(AgentClient agent) throws IOException {
-        List<ContainerDetail> containers = agent.call(Routes.CONTAINERS);
+        List<ClusterContainer> containers = agent.call(Routes.CONTAINERS);
         Map<List<String>, String> rules = new HashMap<>();
         for (ContainerRule rule : agent.call(Routes.RULES)) {
             rules.put(
@@ -63,8 +63,8 @@ final class ContainersCommand {
                 agent.call(Routes.SHARED).stream()
                         .collect(Collectors.groupingBy(it -> List.of(it.nodeId(), it.address())));
         List<Row> rows = new ArrayList<>();
-        for (ContainerDetail each : containers) {
-            List<String> key = List.of(each.container().nodeId(), each.container().address());
+        for (ClusterContainer each : containers) {
+            List<String> key = List.of(each.nodeId(), each.address());
             rows.add(new Row(each, rules.get(key), shared.getOrDefault(key, List.of())));
         }
         return rows;
@@ -74,7 +74,7 @@ final class ContainersCommand {
         JsonMapper mapper = JsonMapper.shared();
         ArrayNode all = mapper.createArrayNode();
         for (Row row : rows) {
-            ObjectNode tree = (ObjectNode) mapper.readTree(row.detail.json());
+            ObjectNode tree = (ObjectNode) mapper.readTree(row.container.json());
             if (row.rule != null) {
                 tree.put("allow", row.rule);
             }
@@ -88,11 +88,11 @@ final class ContainersCommand {
 
     private static Table table(List<Row> rows) {
         Map<String, Function<Row, String>> columns = new LinkedHashMap<>();
-        columns.put("CONTAINER", it -> it.detail.container().name());
-        columns.put("NODE", it -> it.detail.container().node());
-        columns.put("NETWORK", it -> it.detail.container().network());
-        columns.put("ADDRESS", it -> it.detail.container().address());
-        columns.put("STATE", it -> it.detail.stateText());
+        columns.put("CONTAINER", it -> it.container.name());
+        columns.put("NODE", it -> it.container.node());
+        columns.put("NETWORK", it -> it.container.network());
+        columns.put("ADDRESS", it -> it.container.address());
+        columns.put("STATE", it -> it.container.stateText());
         if (rows.stream().anyMatch(it -> it.rule != null)) {
             columns.put("ALLOW", it -> Objects.requireNonNullElse(it.rule, "*"));
         }

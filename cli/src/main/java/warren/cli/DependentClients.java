@@ -10,20 +10,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
 import warren.control.api.AgentClient;
 import warren.control.api.PathInfo;
 import warren.control.api.Routes;
-import warren.control.api.RowDetail;
-import warren.control.api.RowDetail.CellDetail;
 
 /// Finds the nodes that depend on one entry point, from the paths that the members report.
 final class DependentClients {
     /// The path between a possible client and a peer, as one of the two reports it.
-    private record Report(String client, String peer, boolean fromClient, CellDetail path) {
+    private record Report(String client, String peer, boolean fromClient, MatrixRow.Cell path) {
         /// Whether the peer is the entry point of the current or the last connection.
         boolean isToEntryPoint() {
-            return path.pathInfo()
-                    .mayHaveRole(fromClient ? PathInfo.Role.ENTRY_POINT : PathInfo.Role.CLIENT);
+            return path.pathInfo().peerRole()
+                    == (fromClient ? PathInfo.Role.ENTRY_POINT : PathInfo.Role.CLIENT);
         }
 
         boolean hasPath() {
@@ -31,7 +30,7 @@ final class DependentClients {
         }
 
         boolean works() {
-            return hasPath() && !path.cell().down();
+            return hasPath() && !path.down();
         }
 
         boolean worksDirectly() {
@@ -93,19 +92,19 @@ final class DependentClients {
     private static List<Report> reports(AgentClient agent, Set<String> clients, Set<String> peers)
             throws IOException {
         List<Report> reports = new ArrayList<>();
-        for (RowDetail row : matrix(agent, clients, peers)) {
-            row.cells().forEach(it -> reports.add(new Report(row.id(), it.cell().id(), true, it)));
+        for (MatrixRow row : matrix(agent, clients, peers)) {
+            row.cells().forEach(it -> reports.add(new Report(row.id(), it.id(), true, it)));
         }
-        for (RowDetail row : matrix(agent, peers, clients)) {
-            row.cells().forEach(it -> reports.add(new Report(it.cell().id(), row.id(), false, it)));
+        for (MatrixRow row : matrix(agent, peers, clients)) {
+            row.cells().forEach(it -> reports.add(new Report(it.id(), row.id(), false, it)));
         }
         reports.removeIf(it -> !clients.contains(it.client()) || !peers.contains(it.peer()));
         return reports;
     }
 
-    private static List<RowDetail> matrix(AgentClient agent, Set<String> from, Set<String> to)
+    private static List<MatrixRow> matrix(AgentClient agent, Set<String> from, Set<String> to)
             throws IOException {
-        List<RowDetail> all = new ArrayList<>();
+        List<MatrixRow> all = new ArrayList<>();
         for (List<String> rows : pages(from)) {
             for (List<String> columns : pages(to)) {
                 all.addAll(agent.call(Routes.MATRIX, new MatrixRequest(rows, columns)));

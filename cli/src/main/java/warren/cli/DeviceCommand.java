@@ -97,7 +97,7 @@ final class DeviceCommand {
                         request);
         NewDevice added = outcome.get();
         out.print(arguments.has(Option.JSON) ? outcome.jsonText() + "\n" : added.configuration());
-        if (out.checkError() && !outcome.isUnchanged()) {
+        if (out.checkError() && outcome.changed()) {
             DeviceStatus _ =
                     console.agent()
                             .call(Routes.REMOVE_DEVICE, new DeviceRef(added.device().name()));
@@ -179,7 +179,7 @@ final class DeviceCommand {
                         new DeviceRef(name(arguments)));
         if (arguments.has(Option.JSON)) {
             console.out().println(removed.jsonText());
-        } else if (removed.isUnchanged()) {
+        } else if (!removed.changed()) {
             console.out().println("This node has no device with that name.");
         }
     }

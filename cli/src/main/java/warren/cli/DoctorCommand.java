@@ -3,9 +3,8 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
-import warren.control.Explanation;
+import warren.control.DoctorResult;
 import warren.control.Step;
-import warren.control.api.DoctorDetail;
 import warren.control.api.ReportText;
 import warren.control.api.Routes;
 
@@ -22,12 +21,12 @@ final class DoctorCommand {
     private DoctorCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
-        DoctorDetail detail = console.agent().call(Routes.DOCTOR);
-        Explanation found = detail.explanation();
+        DoctorResult found = console.agent().call(Routes.DOCTOR);
+
         if (arguments.has(Option.JSON)) {
-            console.out().println(detail.jsonText());
+            console.out().println(found.jsonText());
         } else {
-            print(detail, console.report());
+            print(found, console.report());
         }
         PendingRestart.report(console);
         if (!found.good()) {
@@ -37,12 +36,12 @@ final class DoctorCommand {
     }
 
     /// The agent's verdict repeats the first failed check, so a count takes its place.
-    static void print(DoctorDetail detail, ReportText report) {
-        Explanation found = detail.explanation();
+    static void print(DoctorResult found, ReportText report) {
+
         long failed = found.steps().stream().filter(Step::isBad).count();
         String count = failed + (failed == 1 ? " check failed" : " checks failed");
         report.paragraph("", failed == 0 ? found.verdict() : count);
-        ExplanationText.printProblems(detail.diagnoses(), report);
-        ExplanationText.printSteps(found.steps(), detail.diagnoses(), report);
+        ExplanationText.printProblems(found.diagnoses(), report);
+        ExplanationText.printSteps(found.steps(), found.diagnoses(), report);
     }
 }

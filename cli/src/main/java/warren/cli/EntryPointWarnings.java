@@ -13,7 +13,6 @@ import warren.control.PeerStatus;
 import warren.control.api.AgentClient;
 import warren.control.api.Diagnosis;
 import warren.control.api.PathInfo;
-import warren.control.api.PeerDetail;
 import warren.control.api.Remedy;
 import warren.control.api.Routes;
 
@@ -44,35 +43,33 @@ final class EntryPointWarnings {
     static void warnOfRemoval(@Nullable String evicted, Console console) {
         try {
             AgentClient agent = console.agent();
-            List<PeerDetail> peers = agent.call(Routes.PEERS);
-            List<PeerDetail> matches =
-                    peers.stream()
-                            .filter(it -> evicted != null && isMeant(it.peer(), evicted))
-                            .toList();
+            List<PeerStatus> peers = agent.call(Routes.PEERS);
+            List<PeerStatus> matches =
+                    peers.stream().filter(it -> evicted != null && isMeant(it, evicted)).toList();
             if (matches.size() == 1) {
-                RelayWarning.warnOfEviction(matches.getFirst().peer(), peers, console);
+                RelayWarning.warnOfEviction(matches.getFirst(), peers, console);
             }
             boolean forwards =
                     evicted == null
                             ? peers.stream()
-                                    .anyMatch(it -> it.pathInfo().mayHaveRole(PathInfo.Role.CLIENT))
-                            : matches.size() == 1 && forwards(matches.getFirst(), peers);
-            NodeStatus self = forwards ? agent.call(Routes.STATUS).status().node() : null;
+                                    .anyMatch(
+                                            it -> it.pathInfo().peerRole() == PathInfo.Role.CLIENT)
+                            : matches.size() == 1 && matches.getFirst().acceptsWebSocket();
+            NodeStatus self = forwards ? agent.call(Routes.STATUS).node() : null;
             if (self == null) {
                 return;
             }
             Map<String, String> names = new TreeMap<>(Map.of(self.id(), self.name()));
             peers.stream()
-                    .map(PeerDetail::peer)
                     .filter(it -> !it.state().equals("left"))
                     .forEach(it -> names.put(it.id(), it.name()));
-            String removed = evicted == null ? self.id() : matches.getFirst().peer().id();
-            String name = evicted == null ? self.name() : matches.getFirst().peer().name();
+            String removed = evicted == null ? self.id() : matches.getFirst().id();
+            String name = evicted == null ? self.name() : matches.getFirst().name();
             names.remove(removed);
             Set<String> expiring =
                     peers.stream()
-                            .filter(it -> it.ephemeral() && it.peer().state().equals("dead"))
-                            .map(it -> it.peer().id())
+                            .filter(it -> it.ephemeral() && it.state().equals("dead"))
+                            .map(it -> it.id())
                             .collect(Collectors.toSet());
             Set<String> clients = DependentClients.find(agent, removed, names.keySet(), expiring);
             if (!clients.isEmpty()) {
@@ -92,13 +89,5 @@ final class EntryPointWarnings {
 
     private static boolean isMeant(PeerStatus peer, String nameOrId) {
         return peer.name().equalsIgnoreCase(nameOrId) || peer.id().startsWith(nameOrId);
-    }
-
-    /// Whether the node may be an entry point. An older agent shows that only in its paths: the
-    /// node is its entry point, or relays to another peer. A client does neither.
-    private static boolean forwards(PeerDetail node, List<PeerDetail> peers) {
-        return node.acceptsWebSocket()
-                || node.pathInfo().mayHaveRole(PathInfo.Role.ENTRY_POINT)
-                || peers.stream().anyMatch(it -> node.peer().name().equals(it.pathInfo().relay()));
     }
 }

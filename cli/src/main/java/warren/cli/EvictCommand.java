@@ -10,7 +10,6 @@ import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
 import warren.control.api.CancellationReport;
-import warren.control.api.PeerDetail;
 import warren.control.api.Remedy;
 import warren.control.api.Removal;
 import warren.control.api.Routes;
@@ -96,7 +95,7 @@ final class EvictCommand {
 
     private static boolean confirmed(String wanted, Console console) throws IOException {
         List<String> found =
-                console.agent().call(Routes.PEERS).stream().map(PeerDetail::peer).toList().stream()
+                console.agent().call(Routes.PEERS).stream().toList().stream()
                         .filter(it -> it.name().equals(wanted) || it.id().startsWith(wanted))
                         .map(it -> it.name() + " (" + it.id() + ")")
                         .toList();

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import warren.control.Step;
 import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
 import warren.control.api.ReportText;
 import warren.control.text.Printable;
 
@@ -20,10 +19,7 @@ final class ExplanationText {
             Diagnosis each = all.get(i);
             boolean shares =
                     i + 1 < all.size() && each.remedies().equals(all.get(i + 1).remedies());
-            List<Remedy> remedies = shares ? List.of() : each.remedies();
-            report.print(
-                    new Diagnosis(
-                            each.code(), each.summary(), each.evidence(), remedies, each.node()));
+            report.print(shares ? each.withRemedies(List.of()) : each);
         }
     }
 

@@ -84,7 +84,7 @@ final class InitCommand {
                                 arguments, console, Routes.INIT, Routes.INIT_IF_NEEDED, request);
         if (arguments.has(Option.JSON)) {
             console.out().println(outcome.jsonText());
-        } else if (outcome.isUnchanged()) {
+        } else if (!outcome.changed()) {
             console.out().println("This node is already a member.");
             MembershipText.print(outcome.get(), console.out());
         } else {
@@ -92,7 +92,7 @@ final class InitCommand {
             console.out().println();
             console.out().println(secretFile == null ? ADD_NODES : ADD_NODES_WITH_SECRET);
         }
-        if (secretFile != null && !outcome.isUnchanged()) {
+        if (secretFile != null && outcome.changed()) {
             console.errors().paragraph("note: ", announcement(lifetime));
             console.errors().paragraph("note: ", REBUILT_HOST);
         }

@@ -13,7 +13,6 @@ import warren.control.NewInvitation;
 import warren.control.RevokeRequest;
 import warren.control.api.DialRequest;
 import warren.control.api.DialStatus;
-import warren.control.api.InvitationDetail;
 import warren.control.api.Routes;
 
 /// `warren invite`, `invite list` and `invite revoke`.
@@ -66,7 +65,7 @@ final class InviteCommand {
         }
         PrintStream out = console.secretOut();
         EntryPointWarnings.warnOfFailedListener(console);
-        InvitationDetail detail =
+        NewInvitation created =
                 dial == null
                         ? console.agent()
                                 .call(
@@ -77,11 +76,11 @@ final class InviteCommand {
                                         Routes.CREATE_DIALED_INVITATION,
                                         new DialRequest(dial, ttl.toSeconds()));
         if (arguments.has(Option.JSON)) {
-            out.println(detail.jsonText());
+            out.println(created.jsonText());
             return;
         }
-        detail.warnings().forEach(warning -> console.errors().paragraph("note: ", warning));
-        NewInvitation created = detail.created();
+        created.warnings().forEach(warning -> console.errors().paragraph("note: ", warning));
+
         console.err()
                 .printf(
                         "Invitation %s admits %s until %s.%n",

@@ -9,8 +9,6 @@ import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
 import warren.control.Status;
-import warren.control.api.EphemeralJoinRequest;
-import warren.control.api.JoinOptions;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
 
@@ -75,14 +73,13 @@ final class JoinCommand {
                         arguments.value(Option.NAME),
                         arguments.values(Option.ENDPOINT),
                         arguments.has(Option.ALLOW_OVERLAP),
-                        arguments.value(VIA));
+                        arguments.value(VIA),
+                        forgetAfter == null ? null : (Long) forgetAfter.toSeconds());
         PendingRestart.report(console);
         Outcome<Membership> outcome;
         try (Interruption _ =
                 new Interruption(() -> console.printError(interrupted(console, wait)))) {
-            Long seconds = forgetAfter == null ? null : (Long) forgetAfter.toSeconds();
-            var options = new JoinOptions(request, seconds);
-            outcome = JoinRetry.run(() -> attempt(options, arguments, console), wait, console);
+            outcome = JoinRetry.run(() -> attempt(request, arguments, console), wait, console);
         }
         Membership membership = outcome.get();
         if (arguments.has(Option.JSON)) {
@@ -141,9 +138,7 @@ final class JoinCommand {
     private static @Nullable Duration forgetAfter(Arguments arguments) throws UsageException {
         if (arguments.has(EPHEMERAL)) {
             return arguments.duration(
-                    FORGET_AFTER,
-                    EphemeralJoinRequest.DEFAULT_TIMEOUT,
-                    EphemeralJoinRequest.MAX_TIMEOUT);
+                    FORGET_AFTER, JoinRequest.DEFAULT_TIMEOUT, JoinRequest.MAX_TIMEOUT);
         }
         if (arguments.has(FORGET_AFTER)) {
             throw new UsageException("--forget-after needs --ephemeral");
@@ -151,28 +146,24 @@ final class JoinCommand {
         return null;
     }
 
-    /// Uses the oldest route that has the options.
+    /// Version 0.3.0 ignores `forgetAfterSeconds` on the plain route, so the options select a
+    /// route.
     private static Outcome<Membership> attempt(
-            JoinOptions request, Arguments arguments, Console console) throws IOException {
+            JoinRequest request, Arguments arguments, Console console) throws IOException {
         if (arguments.has(Option.SECRET_FILE)) {
             return console.agent().call(Routes.JOIN_WITH_SECRET, request);
         }
         if (arguments.has(Option.IF_NEEDED)) {
             return console.agent().call(Routes.JOIN_IF_NEEDED, request);
         }
-        Long seconds = request.forgetAfterSeconds();
-        return seconds == null
-                ? console.agent().call(Routes.JOIN, request.join())
-                : console.agent()
-                        .call(
-                                Routes.JOIN_EPHEMERAL,
-                                new EphemeralJoinRequest(request.join(), seconds));
+        boolean isEphemeral = request.forgetAfterSeconds() != null;
+        return console.agent().call(isEphemeral ? Routes.JOIN_EPHEMERAL : Routes.JOIN, request);
     }
 
     /// What to tell the user after Ctrl-C. The agent continues the join without the command.
     private static String interrupted(Console console, Duration wait) {
         try {
-            Status status = console.agent().call(Routes.STATUS).status();
+            Status status = console.agent().call(Routes.STATUS);
             if (status.state() == Status.State.JOINED) {
                 return "interrupted, but this node has joined cluster "
                         + status.cluster()

@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import warren.control.Membership;
 import warren.control.RefusedException;
+import warren.control.Status;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
-import warren.control.api.StatusDetail;
 import warren.control.api.WaitingJoins;
 
 /// Implements `warren join --wait`.
@@ -55,7 +55,7 @@ final class JoinRetry {
                         e instanceof RefusedException refused
                                 ? StartupFailure.explain(refused, console.config())
                                         .problem()
-                                        .error()
+                                        .cause()
                                 : String.valueOf(e.getMessage());
                 if (!error.equals(reported)) {
                     reported = error;
@@ -76,7 +76,7 @@ final class JoinRetry {
     }
 
     private static boolean isAgentJoining(Console console) {
-        StatusDetail status = StatusExtras.ask(console, Routes.STATUS);
+        Status status = StatusExtras.ask(console, Routes.STATUS);
         return status != null
                 && status.diagnoses().stream().anyMatch(it -> it.code().equals("join-running"));
     }
@@ -90,7 +90,7 @@ final class JoinRetry {
     /// The connection to the agent ends early if the agent restarts.
     private static boolean isTemporary(IOException failure) {
         return failure instanceof RefusedException refused
-                ? refused.problem().retryable()
+                ? refused.isRetryable()
                 : failure.getCause() instanceof EOFException || failure instanceof SocketException;
     }
 

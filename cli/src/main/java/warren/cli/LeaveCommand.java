@@ -44,7 +44,7 @@ final class LeaveCommand {
         boolean force = arguments.has(FORCE);
         String cutOff =
                 (force
-                                ? console.agent().call(Routes.STATUS).status().containers().stream()
+                                ? console.agent().call(Routes.STATUS).containers().stream()
                                 : Stream.<ContainerStatus>empty())
                         .map(ContainerStatus::name)
                         .collect(Collectors.joining(", "));
@@ -64,7 +64,7 @@ final class LeaveCommand {
         CancellationReport cancelled = CancelledInvitations.byLeave(left, open);
         if (arguments.has(Option.JSON)) {
             console.out().println(new Removal(outcome, cancelled).jsonText());
-        } else if (outcome.isUnchanged()) {
+        } else if (!outcome.changed()) {
             console.out().println("This machine is not a node.");
         } else {
             if (!cutOff.isEmpty()) {

@@ -70,7 +70,7 @@ final class NetworkCommand {
                         request(arguments));
         if (arguments.has(Option.JSON)) {
             console.out().println(removed.jsonText());
-        } else if (removed.isUnchanged()) {
+        } else if (!removed.changed()) {
             console.out().println("There is no network with that name.");
         }
     }

@@ -4,8 +4,8 @@ package warren.cli;
 import java.io.IOException;
 import java.util.Optional;
 import warren.control.PeerCount;
+import warren.control.Status;
 import warren.control.api.Routes;
-import warren.control.api.StatusDetail;
 
 /// Reports the node's state after `init` or `join`. A warning never fails the command.
 final class NodeWarnings {
@@ -13,20 +13,20 @@ final class NodeWarnings {
 
     /// Prints the problems of a new node, such as a tunnel that does not come up.
     static void print(Console console) {
-        status(console).ifPresent(status -> print(status, console));
+        status(console).ifPresent(it -> it.diagnoses().forEach(console.errors()::print));
     }
 
     /// Says whether a member that repeated its join reaches any peer, and why not. Other problems
     /// are left out, because the remaining peers take seconds to answer after a reconnection.
     static void printConnections(Console console, boolean json) {
-        StatusDetail status = status(console).orElse(null);
-        PeerCount peers = status == null ? null : status.status().peers();
+        Status status = status(console).orElse(null);
+        PeerCount peers = status == null ? null : status.peers();
         if (status == null || peers == null) {
             return;
         }
         if (peers.connected() == 0 && peers.total() > 0) {
             console.warn("this node is not connected to any peer");
-            print(status, console);
+            status.diagnoses().forEach(console.errors()::print);
         } else if (!json) {
             console.out()
                     .println(
@@ -40,14 +40,7 @@ final class NodeWarnings {
         }
     }
 
-    private static void print(StatusDetail status, Console console) {
-        status.diagnoses().forEach(console.errors()::print);
-        if (status.diagnoses().isEmpty()) { // the oldest agents send only sentences
-            status.status().problems().forEach(console::warn);
-        }
-    }
-
-    private static Optional<StatusDetail> status(Console console) {
+    private static Optional<Status> status(Console console) {
         try {
             return Optional.of(console.agent().call(Routes.STATUS));
         } catch (IOException _) {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import warren.control.Message;
-import warren.control.api.PeerDetail;
+import warren.control.PeerStatus;
 import warren.control.api.ReportText;
 import warren.control.api.Routes;
 
@@ -31,7 +31,7 @@ final class PeersCommand {
     }
 
     private static void print(Console console, boolean json, PrintStream out) throws IOException {
-        List<PeerDetail> peers = console.agent().call(Routes.PEERS);
+        List<PeerStatus> peers = console.agent().call(Routes.PEERS);
         if (json) {
             out.println(Message.jsonText(peers));
         } else {

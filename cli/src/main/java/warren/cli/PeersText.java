@@ -6,7 +6,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.control.PeerStatus;
 import warren.control.api.PathInfo;
-import warren.control.api.PeerDetail;
 import warren.control.api.ReportText;
 import warren.net.port.Loopback;
 
@@ -17,7 +16,7 @@ final class PeersText {
 
     private PeersText() {}
 
-    static void print(List<PeerDetail> peers, ReportText report) {
+    static void print(List<PeerStatus> peers, ReportText report) {
         PrintStream out = report.out();
         if (peers.isEmpty()) {
             out.println("No peers: this is the only node in the cluster.");
@@ -37,13 +36,13 @@ final class PeersText {
                         "VERSION",
                         "CAPABILITIES",
                         "BLOCKS");
-        for (PeerDetail detail : peers) {
-            PeerStatus peer = detail.peer();
-            String endpoint = shownEndpoint(detail.pathInfo(), peer.endpoint());
+        for (PeerStatus peer : peers) {
+
+            String endpoint = shownEndpoint(peer.pathInfo(), peer.endpoint());
             table.add(
                     peer.name(),
                     peer.id().substring(0, Math.min(SHORT_ID, peer.id().length())),
-                    detail.ephemeral() ? peer.state() + " (ephemeral)" : peer.state(),
+                    peer.ephemeral() ? peer.state() + " (ephemeral)" : peer.state(),
                     peer.path(),
                     endpoint == null ? "-" : endpoint,
                     Quantity.age(peer.lastHandshakeSeconds()),
@@ -56,7 +55,7 @@ final class PeersText {
         }
         table.print(out);
         peers.stream()
-                .flatMap(detail -> detail.peer().problems().stream())
+                .flatMap(peer -> peer.problems().stream())
                 .distinct()
                 .forEach(problem -> report.paragraph("problem: ", problem));
     }

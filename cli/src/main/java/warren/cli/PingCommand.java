@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import warren.control.NodeRequest;
 import warren.control.PingReport;
-import warren.control.api.PathInfo;
-import warren.control.api.PingDetail;
 import warren.control.api.Routes;
 
 /// `warren ping`: the path to a node, its latency and its MTU.
@@ -24,15 +22,15 @@ final class PingCommand {
     private PingCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
-        PingDetail detail =
+        PingReport report =
                 console.agent().call(Routes.PING, new NodeRequest(arguments.operand(0)));
-        PingReport report = detail.report();
+
         if (arguments.has(Option.JSON)) {
             console.out().println(report.jsonText());
         } else {
-            print(report, detail.pathInfo(), console.out());
-            if (detail.diagnosis() != null) {
-                console.report().print(detail.diagnosis());
+            print(report, console.out());
+            if (report.diagnosis() != null) {
+                console.report().print(report.diagnosis());
             }
         }
         if (report.hops().getFirst().micros().isEmpty()) {
@@ -46,8 +44,8 @@ final class PingCommand {
         return Exit.DONE;
     }
 
-    private static void print(PingReport report, PathInfo path, PrintStream out) {
-        String endpoint = PeersText.shownEndpoint(path, report.endpoint());
+    private static void print(PingReport report, PrintStream out) {
+        String endpoint = PeersText.shownEndpoint(report.pathInfo(), report.endpoint());
         String at = endpoint == null ? "" : " at " + endpoint;
         out.println(report.name() + ": " + report.path() + at + ", MTU " + report.mtu());
         Table table = new Table("FROM", "TO", ">ANSWERED", ">MIN MS", ">MAX MS");

@@ -9,7 +9,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 
 /// Keeps other users from reading a file to which the shell has redirected a secret.
 final class PrivateOutput {
@@ -42,10 +42,10 @@ final class PrivateOutput {
     }
 
     private static RefusedException refusal(String reason) {
-        return RefusalDetail.of("cannot give the output file mode 600, so no secret was printed")
+        return Diagnosis.of("cannot give the output file mode 600, so no secret was printed")
                 .because(reason)
                 .fix(
                         "redirect the output to a file that you own, on a file system with Unix permissions")
-                .exception();
+                .refusal();
     }
 }

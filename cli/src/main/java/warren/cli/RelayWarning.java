@@ -10,14 +10,13 @@ import java.util.Set;
 import warren.control.PeerStatus;
 import warren.control.api.AgentClient;
 import warren.control.api.PathInfo;
-import warren.control.api.PeerDetail;
 import warren.control.api.Remedy;
 
 /// Warns before the eviction of the only relay between this node and some of its peers.
 final class RelayWarning {
     private RelayWarning() {}
 
-    static void warnOfEviction(PeerStatus relay, List<PeerDetail> peers, Console console) {
+    static void warnOfEviction(PeerStatus relay, List<PeerStatus> peers, Console console) {
         try {
             List<String> cutOff = dependents(console.agent(), relay, peers);
             if (!cutOff.isEmpty()) {
@@ -34,12 +33,11 @@ final class RelayWarning {
 
     /// The names of the relayed peers for which no other member has a direct path to both ends.
     private static List<String> dependents(
-            AgentClient agent, PeerStatus relay, List<PeerDetail> peers) throws IOException {
+            AgentClient agent, PeerStatus relay, List<PeerStatus> peers) throws IOException {
         Map<String, String> relayed = new HashMap<>();
         Set<String> spares = new HashSet<>();
-        for (PeerDetail each : peers) {
-            PeerStatus peer = each.peer();
-            PathInfo path = each.pathInfo();
+        for (PeerStatus peer : peers) {
+            PathInfo path = peer.pathInfo();
             if (!peer.state().equals("alive") || peer.id().equals(relay.id())) {
                 continue;
             }

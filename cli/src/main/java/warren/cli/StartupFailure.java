@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.port.PortTable;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.api.AgentClient;
+import warren.control.api.Diagnosis;
 
 /// Explains that the agent is down because its configuration is invalid.
 final class StartupFailure {
@@ -29,10 +29,10 @@ final class StartupFailure {
             return refused;
         } catch (IOException e) {
             return new RefusedException(
-                    new Problem(
-                            "the agent is not running and cannot start: " + e.getMessage(),
-                            "correct the file, then run `systemctl restart warren` or `warren agent`",
-                            refused.problem().retryable()));
+                    Diagnosis.of("the agent is not running and cannot start: " + e.getMessage())
+                            .fix(
+                                    "correct the file, then run `systemctl restart warren` or `warren agent`"),
+                    refused.isRetryable());
         }
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import warren.control.Status;
 import warren.control.api.ReportText;
 import warren.control.api.Routes;
-import warren.control.api.StatusDetail;
 
 /// `warren status`: this node, its cluster and its containers.
 final class StatusCommand {
@@ -38,14 +37,14 @@ final class StatusCommand {
                     json,
                     out -> print(console, console.agent().call(Routes.STATUS), json, out));
         }
-        StatusDetail detail = console.agent().call(Routes.STATUS);
-        Status status = detail.status();
-        print(console, detail, json, console.out());
+        Status status = console.agent().call(Routes.STATUS);
+
+        print(console, status, json, console.out());
         PendingRestart.report(console);
         if (arguments.has(CHECK)
-                && (!status.problems().isEmpty() || status.state() != Status.State.JOINED)) {
+                && (!status.diagnoses().isEmpty() || status.state() != Status.State.JOINED)) {
             console.printError(
-                    status.problems().isEmpty()
+                    status.diagnoses().isEmpty()
                             ? "this host is not in a cluster"
                             : "this node reports problems");
             return Exit.FAILED;
@@ -53,12 +52,12 @@ final class StatusCommand {
         return Exit.DONE;
     }
 
-    private static void print(Console console, StatusDetail detail, boolean json, PrintStream out) {
-        StatusExtras extras = StatusExtras.fetch(console, detail.status());
+    private static void print(Console console, Status status, boolean json, PrintStream out) {
+        StatusExtras extras = StatusExtras.fetch(console, status);
         if (json) {
-            out.println(extras.addTo(detail));
+            out.println(extras.addTo(status));
         } else {
-            StatusText.print(detail, extras, new ReportText(out, console.report().columns()));
+            StatusText.print(status, extras, new ReportText(out, console.report().columns()));
         }
     }
 }

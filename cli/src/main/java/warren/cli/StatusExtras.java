@@ -11,7 +11,6 @@ import warren.control.WebSocketStatus;
 import warren.control.api.BuildInfo;
 import warren.control.api.Route;
 import warren.control.api.Routes;
-import warren.control.api.StatusDetail;
 
 /// What `warren status` shows from other routes than [Routes#STATUS], whose record cannot grow.
 /// Each part is null if the agent is too old to have its route, or has just stopped.
@@ -41,7 +40,7 @@ record StatusExtras(
     }
 
     /// The status as JSON, with these parts as further fields.
-    String addTo(StatusDetail status) {
+    String addTo(Status status) {
         if (equals(NONE)) {
             return status.jsonText();
         }

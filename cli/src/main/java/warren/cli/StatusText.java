@@ -10,14 +10,13 @@ import warren.control.PeerCount;
 import warren.control.SecretStatus;
 import warren.control.Status;
 import warren.control.api.ReportText;
-import warren.control.api.StatusDetail;
 
 /// Formats `warren status` as text.
 final class StatusText {
     private StatusText() {}
 
-    static void print(StatusDetail detail, StatusExtras extras, ReportText report) {
-        Status status = detail.status();
+    static void print(Status status, StatusExtras extras, ReportText report) {
+
         PrintStream out = report.out();
         NodeStatus node = status.node();
         if (status.state() == Status.State.FAILED) {
@@ -48,10 +47,7 @@ final class StatusText {
                         "unencrypted (VXLAN) to: ", String.join(", ", status.unencrypted()));
             }
         }
-        ExplanationText.printProblems(detail.diagnoses(), report);
-        if (detail.diagnoses().isEmpty()) { // the oldest agents send only strings
-            status.problems().forEach(problem -> report.paragraph("problem: ", problem));
-        }
+        ExplanationText.printProblems(status.diagnoses(), report);
         if (node != null) {
             out.println();
             printNode(status, node, extras, report);

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import warren.agent.config.check.ConfigCheck;
+import warren.agent.problem.ProblemCode;
 import warren.control.ContainerStatus;
 import warren.control.Message;
 import warren.control.NodeRef;
@@ -24,6 +25,7 @@ import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.Status;
 import warren.control.Token;
+import warren.control.api.PathInfo;
 
 /// The build runs this once to fill the AOT cache of the commands. It runs the read-only commands
 /// without an agent and with typical responses, so that the cache contains every class that they
@@ -105,21 +107,25 @@ final class Training {
                         KEY,
                         "userspace",
                         List.of("10.100.0.0/26"),
-                        List.of("192.0.2.1:51820"));
+                        List.of("192.0.2.1:51820"),
+                        null,
+                        List.of());
         return new Status(
                 Status.State.JOINED,
                 "0123456789",
                 "10.100.0.0/16",
                 node,
                 List.of(new ContainerStatus("c", "10.100.0.2")),
-                List.of("none"),
                 new SecretStatus(
                         1,
                         2,
                         List.of(new SecretStatus.Waiting("b", "0123456789abcdef", true)),
                         List.of(new NodeRef("c", "0123456789abcdef"))),
                 new PeerCount(1, 1, 0),
-                List.of());
+                List.of(),
+                List.of(),
+                null,
+                List.of(ProblemCode.NODE_FAILED.of("none", "none")));
     }
 
     private static PeerStatus peer() {
@@ -129,12 +135,17 @@ final class Training {
                 "fd00::2",
                 KEY,
                 "alive",
-                "direct",
                 "192.0.2.2:51820",
                 1L,
                 1 << 20,
                 1,
                 1420,
-                List.of("10.100.0.64/26"));
+                List.of("10.100.0.64/26"),
+                null,
+                List.of(),
+                List.of(),
+                new PathInfo(PathInfo.Kind.DIRECT, null, null),
+                null,
+                false);
     }
 }

@@ -34,7 +34,7 @@ final class WebCommand {
         int port = arguments.number(PORT, DEFAULT_PORT, 0, 65535);
         PrintStream out = console.secretOut(); // the URL contains the page's key
         AgentClient agent = console.agent();
-        NodeStatus node = agent.call(Routes.STATUS).status().node();
+        NodeStatus node = agent.call(Routes.STATUS).node();
         if (node == null) {
             throw new IOException("this node is not in a cluster; see `warren status`");
         }

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.control.api.Routes;
-import warren.control.api.WhyDetail;
 
 /// `warren why`: explains why a source does or does not reach a target.
 final class WhyCommand {
@@ -26,7 +26,7 @@ final class WhyCommand {
     private static int run(Arguments arguments, Console console) throws IOException {
         @Nullable String second = arguments.optionalOperand(1);
         String first = arguments.operand(0);
-        WhyDetail why =
+        WhyResult why =
                 console.agent()
                         .call(
                                 Routes.WHY,

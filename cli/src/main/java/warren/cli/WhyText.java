@@ -7,27 +7,25 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import warren.control.WhyResult;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
 import warren.control.api.ReportText;
-import warren.control.api.WhyDetail;
 
 /// Formats `warren why` as text: the verdict, what was tried, and then the problems.
 final class WhyText {
     private WhyText() {}
 
     /// @param verbose whether to list every check
-    static void print(WhyDetail why, boolean verbose, ReportText report) {
+    static void print(WhyResult why, boolean verbose, ReportText report) {
         PrintStream out = report.out();
-        String headline = why.headline();
-        // An older agent's verdict includes the cause.
-        report.paragraph("", headline == null ? why.explanation().verdict() : headline);
+        report.paragraph("", why.headline());
         report.details(why.evidence(), List.of());
         if (why.attempts().size() > 1) {
             out.println();
             table(why.attempts()).print(out);
         }
-        if (headline != null && !why.causeList().isEmpty()) {
+        if (!why.causeList().isEmpty()) {
             out.println();
             ExplanationText.printProblems(why.causeList(), report);
         }
@@ -41,7 +39,7 @@ final class WhyText {
             ExplanationText.printProblems(others, report);
         }
         if (verbose) {
-            ExplanationText.printSteps(why.explanation().steps(), why.diagnoses(), report);
+            ExplanationText.printSteps(why.steps(), why.diagnoses(), report);
         } else if (!why.unrelated().isEmpty()) {
             String codes =
                     why.unrelated().stream()

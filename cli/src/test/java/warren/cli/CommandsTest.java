@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.Status;
+import warren.control.api.Diagnosis;
 
 final class CommandsTest {
     private static final String TOKEN =
@@ -181,24 +182,34 @@ final class CommandsTest {
         stdin = "  " + TOKEN + "\n";
         assertEquals(0, warren("join", "-", "--json"));
         assertTrue(agent.requests().getFirst().contains("{\"token\":\"" + TOKEN + "\""));
-        assertEquals(MEMBERSHIP.replace("}", ",\"changed\":null}\n"), out());
+        assertEquals(MEMBERSHIP.replace("}", ",\"changed\":false}\n"), out());
     }
 
     @Test
     void joinReportsProblemsAndStillSucceeds() {
         agent.answer("/v1/join", 200, MEMBERSHIP);
         agent.answer(
-                "/v1/status", 200, Status.uninitialised(List.of("a has not answered")).jsonText());
+                "/v1/status",
+                200,
+                Status.withoutNode(
+                                Status.State.UNINITIALISED,
+                                List.of(Diagnosis.of("peer", "a has not answered")))
+                        .jsonText());
         stdin = TOKEN;
         assertEquals(0, warren("join", "-"));
-        assertEquals("problem: a has not answered\n", err());
+        assertEquals("problem: a has not answered [peer]\n", err());
     }
 
     @Test
     void joinOnAMemberDoesNotReportProblemsFromBeforeTheReconnection() {
         agent.answer("/v1/join", 200, MEMBERSHIP.replace("Member\":false", "Member\":true"));
         agent.answer(
-                "/v1/status", 200, Status.uninitialised(List.of("a has not answered")).jsonText());
+                "/v1/status",
+                200,
+                Status.withoutNode(
+                                Status.State.UNINITIALISED,
+                                List.of(Diagnosis.of("peer", "a has not answered")))
+                        .jsonText());
         stdin = TOKEN;
         assertEquals(0, warren("join", "-"));
         assertEquals("", err());
@@ -349,7 +360,18 @@ final class CommandsTest {
     void anInterruptedJoinReportsItsOutcome() throws IOException, InterruptedException {
         agent.leaveWaiting("/v1/join");
         Status joined =
-                new Status(Status.State.JOINED, "0123456789", null, null, List.of(), List.of());
+                new Status(
+                        Status.State.JOINED,
+                        "0123456789",
+                        null,
+                        null,
+                        List.of(),
+                        null,
+                        null,
+                        List.of(),
+                        List.of(),
+                        null,
+                        List.of());
         agent.answer("/v1/status", 200, joined.jsonText());
         Path said = directory.resolve("said");
         Process join =

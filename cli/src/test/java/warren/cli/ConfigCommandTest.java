@@ -12,7 +12,6 @@ import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.AgentConfig;
 import warren.agent.config.check.RunningSettings;
 import warren.control.Status;
-import warren.control.api.StatusDetail;
 
 final class ConfigCommandTest {
     @TempDir Path directory;
@@ -79,8 +77,7 @@ final class ConfigCommandTest {
             agent.answer(
                     "/v1/status",
                     200,
-                    StatusDetail.of(Status.uninitialised(List.of()), running.findings())
-                            .jsonText());
+                    Status.withoutNode(Status.State.UNINITIALISED, running.findings()).jsonText());
             assertContains(run(Exit.DONE, "config", "show"), "51820 (after a restart: 51830)");
             assertContains(
                     run(Exit.DONE, "status"),

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,9 +22,6 @@ import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.api.PathInfo;
-import warren.control.api.PeerDetail;
-import warren.control.api.RowDetail;
-import warren.control.api.RowDetail.CellDetail;
 
 final class EntryPointWarningsTest {
     private enum OtherNode {
@@ -66,7 +64,7 @@ final class EntryPointWarningsTest {
         agent.answer(
                 "/v1/peers",
                 200,
-                List.of(peer("entry", "websocket", false), peer("spare", sparePath, false))
+                List.of(peer("entry", "websocket", true), peer("spare", sparePath, true))
                         .toString());
         agent.answer(
                 "/v1/matrix",
@@ -157,7 +155,7 @@ final class EntryPointWarningsTest {
                 "/v1/peers",
                 200,
                 List.of(peer("entry", "none", true), peer("other", "none", false)).toString());
-        CellDetail toEntry = cell("entry", entryPath, PathInfo.Role.ENTRY_POINT);
+        MatrixRow.Cell toEntry = cell("entry", entryPath, PathInfo.Role.ENTRY_POINT);
         String ownRow = row("client", toEntry, cell("other", path, role));
         List<String> rows =
                 switch (other) {
@@ -182,9 +180,7 @@ final class EntryPointWarningsTest {
     void anEvictionIgnoresEphemeralClientsThatHaveVanished(
             String state, boolean ephemeral, PathInfo.Kind path, boolean warns) {
         answerEvictionAs("member");
-        String client =
-                new PeerDetail(status("client", state, "none"), null, ephemeral, null, false)
-                        .jsonText();
+        String client = peer("client", state, "none", ephemeral ? (Long) 60L : null, false);
         agent.answer("/v1/peers", 200, List.of(peer("entry", "direct", true), client).toString());
         agent.answer(
                 "/v1/matrix",
@@ -235,47 +231,57 @@ final class EntryPointWarningsTest {
         return row(entryPoint, cell("client", kind, role));
     }
 
-    private static CellDetail cell(String to, PathInfo.Kind kind, PathInfo.Role role) {
+    private static MatrixRow.Cell cell(String to, PathInfo.Kind kind, PathInfo.Role role) {
         var path = new PathInfo(kind, null, role);
-        return new CellDetail(new MatrixRow.Cell(to, path.text(), false, null), path);
+        return new MatrixRow.Cell(to, false, null, path);
     }
 
     private static String peer(String name, String path, boolean acceptsWebSocket) {
-        var entryPoint = new PathInfo(PathInfo.Kind.WEBSOCKET, null, PathInfo.Role.ENTRY_POINT);
-        return new PeerDetail(
-                        status(name, "alive", path),
-                        path.equals("websocket") ? entryPoint : null,
-                        false,
+        return peer(name, "alive", path, null, acceptsWebSocket);
+    }
+
+    private static String peer(
+            String name, String state, String path, Long forgetAfter, boolean acceptsWebSocket) {
+        return new PeerStatus(
+                        name,
+                        name,
+                        "",
+                        "",
+                        state,
+                        "127.64.0.1:293",
                         null,
+                        0,
+                        0,
+                        1280,
+                        List.of(),
+                        null,
+                        List.of(),
+                        List.of(),
+                        path(path, name),
+                        forgetAfter,
                         acceptsWebSocket)
                 .jsonText();
     }
 
-    private static PeerStatus status(String name, String state, String path) {
-        return new PeerStatus(
-                name,
-                name,
-                "",
-                "",
-                state,
-                path,
-                "127.64.0.1:293",
-                null,
-                0,
-                0,
-                1280,
-                List.of(),
-                null,
-                List.of(),
-                List.of());
+    /// @param text as `warren peers` shows the path
+    private static PathInfo path(String text, String peer) {
+        if (text.equals("relayed by hub")) {
+            return new PathInfo(PathInfo.Kind.RELAYED, "hub", null);
+        }
+        var kind = PathInfo.Kind.valueOf(text.toUpperCase(Locale.ROOT));
+        var role = peer.equals("client") ? PathInfo.Role.CLIENT : PathInfo.Role.ENTRY_POINT;
+        return new PathInfo(kind, null, kind == PathInfo.Kind.WEBSOCKET ? role : null);
     }
 
-    private static String row(String from, CellDetail... cells) {
-        return new RowDetail(from, List.of(cells), List.of()).jsonText();
+    private static String row(String from, MatrixRow.Cell... cells) {
+        return new MatrixRow(from, List.of(cells), List.of()).jsonText();
     }
 
     private static String row(String from, String to, String path, boolean down) {
-        return new MatrixRow(from, List.of(new MatrixRow.Cell(to, path, down, null)), List.of())
+        return new MatrixRow(
+                        from,
+                        List.of(new MatrixRow.Cell(to, down, null, path(path, to))),
+                        List.of())
                 .jsonText();
     }
 }

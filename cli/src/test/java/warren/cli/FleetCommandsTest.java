@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.Membership;
 import warren.control.Message;
 import warren.control.PeerStatus;
-import warren.control.api.PeerDetail;
+import warren.control.api.PathInfo;
 
 /// `join --ephemeral`, `forget` for several nodes, and how `peers` shows them.
 final class FleetCommandsTest {
@@ -97,30 +97,43 @@ final class FleetCommandsTest {
         assertTrue(wasRequested("/v1/forget/many", "[\"a\",\"b\"]"));
     }
 
-    private void answerPeer(String path, String endpoint, Long forgetAfterSeconds) {
+    private void answerPeer(PathInfo path, String endpoint, Long forgetAfterSeconds) {
         PeerStatus peer =
                 new PeerStatus(
-                        "runner", "01", "::1", "key", "dead", path, endpoint, null, 0, 0, 1420,
-                        List.of());
-        PeerDetail detail =
-                new PeerDetail(peer, null, forgetAfterSeconds != null, forgetAfterSeconds, false);
-        agent.answer("/v1/peers", 200, Message.jsonText(List.of(detail)));
+                        "runner",
+                        "01",
+                        "::1",
+                        "key",
+                        "dead",
+                        endpoint,
+                        null,
+                        0,
+                        0,
+                        1420,
+                        List.of(),
+                        null,
+                        List.of(),
+                        List.of(),
+                        path,
+                        forgetAfterSeconds,
+                        false);
+        agent.answer("/v1/peers", 200, Message.jsonText(List.of(peer)));
     }
 
     @Test
     void peersMarksEphemeralNodes() {
-        answerPeer("none", null, 600L);
+        answerPeer(new PathInfo(PathInfo.Kind.NONE, null, null), null, 600L);
         assertTrue(run(Exit.DONE, "peers").contains("dead (ephemeral)"));
         assertTrue(
                 run(Exit.DONE, "peers --json").matches("(?s).*\"forgetAfterSeconds\" ?: ?600.*"));
 
-        answerPeer("none", null, null);
+        answerPeer(new PathInfo(PathInfo.Kind.NONE, null, null), null, null);
         assertFalse(run(Exit.DONE, "peers").contains("ephemeral"));
     }
 
     @Test
     void peersHidesTheLoopbackEndpointOfAWebSocketPathThatIsDown() {
-        answerPeer("none", "127.64.1.2:293", null);
+        answerPeer(new PathInfo(PathInfo.Kind.NONE, null, null), "127.64.1.2:293", null);
 
         assertFalse(run(Exit.DONE, "peers").contains("127.64"));
     }

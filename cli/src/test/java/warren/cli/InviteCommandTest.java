@@ -12,15 +12,15 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.Finding;
 import warren.control.InvitationStatus;
 import warren.control.Membership;
 import warren.control.Message;
 import warren.control.NewInvitation;
 import warren.control.NodeRef;
-import warren.control.Problem;
+import warren.control.RefusedException;
 import warren.control.api.CancelledInvitation;
-import warren.control.api.InvitationDetail;
+import warren.control.api.Diagnosis;
+import warren.control.api.ErrorResponse;
 import warren.control.api.Outcome;
 import warren.control.api.WaitingJoins;
 
@@ -29,27 +29,25 @@ final class InviteCommandTest extends FakeAgentFixture {
 
     @Test
     void printsOnlyTheInvitationOnStandardOutput() throws Exception {
-        NewInvitation created = new NewInvitation("warren2.x", "ab", EXPIRES, 3);
+        NewInvitation created = new NewInvitation("warren2.x", "ab", EXPIRES, 3, List.of());
         agent.answer("/v1/invitations/create", 200, created.jsonText());
         assertEquals("warren2.x\n", run(Exit.DONE, "invite --ttl 15m --uses 3"));
         assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":900,\"uses\":3}"));
-        assertEquals(
-                new InvitationDetail(created, List.of()).jsonText() + "\n",
-                run(Exit.DONE, "invite --json"));
+        assertEquals(created.jsonText() + "\n", run(Exit.DONE, "invite --json"));
         assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":3600,\"uses\":1}"));
     }
 
     @Test
     void warnsOfAFailedEntryPoint() throws Exception {
-        var failed = new Finding("websocket-failed", "cannot listen", "free the port", null, null);
+        var failed = Diagnosis.of("websocket-failed", "cannot listen").fix("free the port");
         agent.answer(
                 "/v1/status",
                 200,
-                "{\"state\":\"joined\",\"findings\":[" + failed.jsonText() + "]}");
+                "{\"state\":\"joined\",\"diagnoses\":[" + failed.jsonText() + "]}");
         agent.answer(
                 "/v1/invitations/create",
                 200,
-                new NewInvitation("warren2.x", "ab", EXPIRES, 1).jsonText());
+                new NewInvitation("warren2.x", "ab", EXPIRES, 1, List.of()).jsonText());
         assertEquals("warren2.x\n", run(Exit.DONE, "invite"));
         assertTrue(err.toString(UTF_8).contains("unable to join: cannot listen"));
     }
@@ -119,9 +117,14 @@ final class InviteCommandTest extends FakeAgentFixture {
 
     @Test
     void joinRetriesNeitherPermanentFailuresNorWithoutWait() throws Exception {
-        agent.answer("/v1/join", 409, new Problem("expired", null).jsonText());
+        agent.answer(
+                "/v1/join", 409, ErrorResponse.of(RefusedException.of("expired", null)).jsonText());
         run(Exit.FAILED, "join - --wait 5s");
-        agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
+        agent.answer(
+                "/v1/join",
+                409,
+                new ErrorResponse("no answer", null, true, "no answer", List.of(), List.of())
+                        .jsonText());
         run(Exit.FAILED, "join -");
         assertEquals(2, agent.requests().size());
     }
@@ -132,7 +135,11 @@ final class InviteCommandTest extends FakeAgentFixture {
                 "/v1/leave/if-needed",
                 200,
                 Outcome.unchanged(new Membership("", "", "", "", "")).jsonText());
-        agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
+        agent.answer(
+                "/v1/join",
+                409,
+                new ErrorResponse("no answer", null, true, "no answer", List.of(), List.of())
+                        .jsonText());
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             Future<String> waiting = thread.submit(() -> run(Exit.FAILED, "join - --wait 30s"));
             while (agent.requests().isEmpty() && !waiting.isDone()) {
@@ -149,7 +156,11 @@ final class InviteCommandTest extends FakeAgentFixture {
 
     @Test
     void joinGivesUpAfterTheWait() throws Exception {
-        agent.answer("/v1/join", 409, new Problem("no answer", null, true).jsonText());
+        agent.answer(
+                "/v1/join",
+                409,
+                new ErrorResponse("no answer", null, true, "no answer", List.of(), List.of())
+                        .jsonText());
         run(Exit.FAILED, "join - --wait 1s");
         assertTrue(err.toString(UTF_8).endsWith("warren: no answer\n"));
     }

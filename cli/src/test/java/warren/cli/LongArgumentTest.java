@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.Problem;
+import warren.control.RefusedException;
+import warren.control.api.ErrorResponse;
 
 /// Messages repeat a long argument only in part, and still say what is wrong.
 final class LongArgumentTest {
@@ -70,7 +71,10 @@ final class LongArgumentTest {
         String huge = piece.repeat(SIZE / piece.length());
         assertTrue(run("detach", huge).endsWith(" was not attached with `warren attach`\n"));
         assertTrue(run("status", "--" + huge).contains("; usage: warren status"));
-        assertTrue(new Problem(huge + " is not a node", null).error().endsWith(" is not a node"));
+        assertTrue(
+                ErrorResponse.of(RefusedException.of(huge + " is not a node", null))
+                        .error()
+                        .endsWith(" is not a node"));
     }
 
     @Test

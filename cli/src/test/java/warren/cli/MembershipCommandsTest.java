@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.control.DeviceStatus;
 import warren.control.Membership;
 import warren.control.PeerCount;
-import warren.control.Problem;
 import warren.control.Status;
 import warren.control.api.Diagnosis;
+import warren.control.api.ErrorResponse;
+import warren.control.api.Outcome;
 import warren.control.api.Remedy;
 import warren.control.api.Routes;
-import warren.control.api.StatusDetail;
 
 /// What `init`, `join` and `leave` report besides their result.
 final class MembershipCommandsTest {
@@ -77,7 +77,17 @@ final class MembershipCommandsTest {
 
     @Test
     void anOlderAgentsHintIsNotSplit() {
-        agent.answer("/v1/join", 409, new Problem("no answer", "this; that", true).jsonText());
+        agent.answer(
+                "/v1/join",
+                409,
+                new ErrorResponse(
+                                "no answer",
+                                "this; that",
+                                true,
+                                "no answer",
+                                List.of(),
+                                List.of(Remedy.of("this; that")))
+                        .jsonText());
         assertEquals("warren: no answer; this; that\n", run(1, "join", invitation));
     }
 
@@ -85,7 +95,7 @@ final class MembershipCommandsTest {
     void aForcedLeaveNamesTheDeletedDevices() {
         var laptop = new DeviceStatus("laptop", "", "", "", null, null, 0, 0, null);
         agent.answer(Routes.DEVICES.path(), 200, "[" + laptop.jsonText() + "]");
-        agent.answer("/v1/leave", 200, MEMBER.jsonText());
+        agent.answer("/v1/leave", 200, Outcome.changed(MEMBER).jsonText());
         assertEquals("", run(0, "leave", "--force"));
         assertEquals("deleted devices: laptop\n", out.toString(StandardCharsets.UTF_8));
     }
@@ -98,11 +108,13 @@ final class MembershipCommandsTest {
                         null,
                         null,
                         List.of(),
-                        List.of(),
                         null,
                         new PeerCount(2, connected, 0),
-                        List.of());
-        agent.answer("/v1/status", 200, StatusDetail.of(status, List.of(BLOCKED)).jsonText());
+                        List.of(),
+                        List.of(),
+                        null,
+                        List.of(BLOCKED));
+        agent.answer("/v1/status", 200, status.jsonText());
     }
 
     /// Returns the command's standard error.

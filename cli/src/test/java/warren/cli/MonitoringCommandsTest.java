@@ -14,6 +14,7 @@ import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
 import warren.control.Message;
 import warren.control.Status;
+import warren.control.api.Diagnosis;
 
 final class MonitoringCommandsTest extends FakeAgentFixture {
 
@@ -23,12 +24,26 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
             agent.answer(
                     "/v1/status",
                     200,
-                    new Status(Status.State.JOINED, "c", "n", null, List.of(), problems)
+                    new Status(
+                                    Status.State.JOINED,
+                                    "c",
+                                    "n",
+                                    null,
+                                    List.of(),
+                                    null,
+                                    null,
+                                    List.of(),
+                                    List.of(),
+                                    null,
+                                    problems.stream().map(it -> Diagnosis.of("code", it)).toList())
                             .jsonText());
             assertEquals(
                     run(Exit.DONE, "status --json"), run(problems.size(), "status --check --json"));
         }
-        agent.answer("/v1/status", 200, Status.uninitialised(List.of()).jsonText());
+        agent.answer(
+                "/v1/status",
+                200,
+                Status.withoutNode(Status.State.UNINITIALISED, List.of()).jsonText());
         run(Exit.FAILED, "status --check");
         run(Exit.USAGE, "status --check --watch");
     }
@@ -43,7 +58,14 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
                 Message.jsonText(
                         List.of(
                                 new ClusterContainer(
-                                        "db", "b", "ab", "shop", "10.100.192.2", "running"))));
+                                        "db",
+                                        "b",
+                                        "ab",
+                                        "shop",
+                                        "10.100.192.2",
+                                        "running",
+                                        "ready",
+                                        false))));
         assertEquals(
                 "CONTAINER  NODE  NETWORK  ADDRESS       STATE\ndb         b     shop     10.100.192.2  running\n",
                 run(Exit.DONE, "containers"));

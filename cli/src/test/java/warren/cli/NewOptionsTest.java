@@ -24,14 +24,17 @@ final class NewOptionsTest extends FakeAgentFixture {
         agent.answer("/v1/init/if-needed", 200, Outcome.unchanged(member).jsonText());
         agent.answer("/v1/join", 200, Outcome.unchanged(member).jsonText());
         agent.answer("/v1/devices/remove/if-needed", 200, "{\"changed\":false}");
-        agent.answer("/v1/docker/enable", 200, new DockerNetwork("warren", "s").jsonText());
+        agent.answer(
+                "/v1/docker/enable",
+                200,
+                Outcome.changed(new DockerNetwork("warren", "s")).jsonText());
 
         String fields = member.jsonText().replace("}", "");
         assertEquals(fields + ",\"changed\":true}\n", run(Exit.DONE, "init --json"));
         assertEquals(fields + ",\"changed\":false}\n", run(Exit.DONE, "init --if-needed --json"));
         assertTrue(run(Exit.DONE, "join - --json").endsWith("\"changed\":false}\n"));
         assertEquals("{\"changed\":false}\n", run(Exit.DONE, "device rm a --if-needed --json"));
-        assertTrue(run(Exit.DONE, "docker enable --json").endsWith("\"changed\":null}\n"));
+        assertTrue(run(Exit.DONE, "docker enable --json").endsWith("\"changed\":true}\n"));
     }
 
     @ParameterizedTest

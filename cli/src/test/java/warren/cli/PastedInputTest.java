@@ -54,7 +54,8 @@ final class PastedInputTest {
             agent.answer(
                     "/v1/invitations/create",
                     200,
-                    new NewInvitation(token, "0a1b2c3d", "2030-01-02T03:04:05Z", 1).jsonText());
+                    new NewInvitation(token, "0a1b2c3d", "2030-01-02T03:04:05Z", 1, List.of())
+                            .jsonText());
             agent.answer("/v1/join", 409, "{\"error\":\"no\"}");
             for (String uses : List.of("1", "20")) {
                 assertEquals(

@@ -150,7 +150,7 @@ final class SecretCommandsTest {
     @Test
     void leaveIsForcedOnlyWithTheOption() {
         String left =
-                "{\"cluster\":\"c0\",\"network\":\"10.100.0.0/16\",\"name\":\"a\",\"id\":\"aa\",\"address\":\"fd00::1\"}";
+                "{\"cluster\":\"c0\",\"network\":\"10.100.0.0/16\",\"name\":\"a\",\"id\":\"aa\",\"address\":\"fd00::1\",\"changed\":true}";
         agent.answer("/v1/leave", 200, left);
         assertEquals(0, warren("leave"));
         assertEquals("", text(out));

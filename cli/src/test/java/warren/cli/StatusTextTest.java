@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import warren.control.ContainerStatus;
-import warren.control.Explanation;
+import warren.control.DoctorResult;
 import warren.control.FastPathStatus;
 import warren.control.NodeStatus;
 import warren.control.PeerCount;
@@ -20,11 +20,9 @@ import warren.control.Step;
 import warren.control.VersionCount;
 import warren.control.api.BuildInfo;
 import warren.control.api.Diagnosis;
-import warren.control.api.DoctorDetail;
-import warren.control.api.PeerDetail;
+import warren.control.api.PathInfo;
 import warren.control.api.Remedy;
 import warren.control.api.ReportText;
-import warren.control.api.StatusDetail;
 
 /// Compares the text output character by character.
 final class StatusTextTest {
@@ -45,18 +43,19 @@ final class StatusTextTest {
         assertEquals(
                 """
                 This node is not in a cluster. Run `warren init` to create one, or `warren join -`.
-                problem: the clock was set back by 3 days
+                problem: the clock was set back by 3 days [clock]
 
                 version  0.2.0 (commit 0123456789ab)
                 """,
                 printed(
                         out ->
                                 StatusText.print(
-                                        new StatusDetail(
-                                                Status.uninitialised(
-                                                        List.of(
-                                                                "the clock was set back by 3 days")),
-                                                List.of()),
+                                        Status.withoutNode(
+                                                Status.State.UNINITIALISED,
+                                                List.of(
+                                                        Diagnosis.of(
+                                                                "clock",
+                                                                "the clock was set back by 3 days"))),
                                         new StatusExtras(null, null, BUILD),
                                         out)));
     }
@@ -81,18 +80,21 @@ final class StatusTextTest {
                         List.of(
                                 new ContainerStatus("web", "10.100.0.65"),
                                 new ContainerStatus("database", "10.100.7.3")),
-                        List.of("gamma has not answered", "the disk is full"),
                         null,
                         new PeerCount(9, 7, 1),
                         List.of("beta", "delta"),
-                        List.of(new VersionCount("0.1.0", 7), new VersionCount(null, 2)));
+                        List.of(new VersionCount("0.1.0", 7), new VersionCount(null, 2)),
+                        null,
+                        List.of(
+                                Diagnosis.of("peer", "gamma has not answered"),
+                                Diagnosis.of("disk", "the disk is full")));
         assertEquals(
                 """
                 7 of 9 peers connected, 1 idle
                 peer versions: 0.1.0 (7), unknown (2)
                 unencrypted (VXLAN) to: beta, delta
-                problem: gamma has not answered
-                problem: the disk is full
+                problem: gamma has not answered [peer]
+                problem: the disk is full [disk]
 
                 node        alpha (a1b2c3d4e5f6)
                 version     0.1.0 (capabilities: name-push, networks)
@@ -112,7 +114,7 @@ final class StatusTextTest {
                 printed(
                         out ->
                                 StatusText.print(
-                                        new StatusDetail(status, List.of()),
+                                        status,
                                         new StatusExtras(
                                                 new FastPathStatus(
                                                         "auto",
@@ -134,7 +136,6 @@ final class StatusTextTest {
                                 "fd00::2",
                                 "k=",
                                 "alive",
-                                "direct",
                                 "192.0.2.2:51820",
                                 7L,
                                 1_572_864,
@@ -143,20 +144,28 @@ final class StatusTextTest {
                                 List.of("10.100.0.0/26"),
                                 "0.1.0",
                                 List.of("name-push", "networks"),
-                                List.of("cannot read gossip datagrams sent by beta")),
+                                List.of("cannot read gossip datagrams sent by beta"),
+                                new PathInfo(PathInfo.Kind.DIRECT, null, null),
+                                null,
+                                false),
                         new PeerStatus(
                                 "gamma-in-berlin",
                                 "c1b2c3d4e5f6",
                                 "fd00::3",
                                 "k=",
                                 "dead",
-                                "none",
                                 null,
                                 null,
                                 0,
                                 148,
                                 1280,
-                                List.of()));
+                                List.of(),
+                                null,
+                                List.of(),
+                                List.of(),
+                                new PathInfo(PathInfo.Kind.NONE, null, null),
+                                null,
+                                false));
         assertEquals(
                 """
                 NAME             ID        STATE  PATH    ENDPOINT         HANDSHAKE  RECEIVED   SENT   MTU  VERSION  CAPABILITIES        BLOCKS
@@ -164,17 +173,7 @@ final class StatusTextTest {
                 gamma-in-berlin  c1b2c3d4  dead   none    -                    never       0 B  148 B  1280  unknown  -                   -
                 problem: cannot read gossip datagrams sent by beta
                 """,
-                printed(
-                        out ->
-                                PeersText.print(
-                                        peers.stream()
-                                                .map(
-                                                        it ->
-                                                                new PeerDetail(
-                                                                        it, null, false, null,
-                                                                        false))
-                                                .toList(),
-                                        out)));
+                printed(out -> PeersText.print(peers, out)));
         assertEquals(
                 "No peers: this is the only node in the cluster.\n",
                 printed(out -> PeersText.print(List.of(), out)));
@@ -204,10 +203,10 @@ final class StatusTextTest {
                         Step.bad("b", "log", log.line()),
                         Step.good(
                                 "a", "tunnel", "the tunnel listens on its port and has two peers"));
-        var found = new Explanation(false, disk.line(), steps, Diagnosis.findings(problems));
-        for (List<Diagnosis> sent : List.of(problems, List.<Diagnosis>of())) {
-            assertEquals(
-                    """
+        var found = new DoctorResult(false, disk.line(), steps, problems);
+
+        assertEquals(
+                """
                     2 checks failed
                     problem: the disk is full [disk]
                     problem: on b, the log is full [log]
@@ -219,7 +218,6 @@ final class StatusTextTest {
                     ok   a     tunnel   the tunnel listens on its port
                                         and has two peers
                     """,
-                    printed(50, out -> DoctorCommand.print(new DoctorDetail(found, sent), out)));
-        }
+                printed(50, out -> DoctorCommand.print(found, out)));
     }
 }

@@ -13,12 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.control.Explanation;
 import warren.control.Step;
+import warren.control.WhyResult;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
-import warren.control.api.WhyDetail;
 
 /// The requests and output of `why`, `ping` and `doctor`.
 class WhyCommandsTest {
@@ -45,19 +44,19 @@ class WhyCommandsTest {
     }
 
     @Test
-    void whyPrintsTheVerdictAndChecksOfAnOlderAgent() {
+    void whyPrintsTheVerdictAndChecks() {
         agent.answer(
                 "/v1/why",
                 200,
                 """
-                {"good":false,"verdict":"a does not reach b: on b, it is shut","steps":[
+                {"good":false,"headline":"a does not reach b","causes":0,"related":0,"steps":[
                 {"node":"a","about":"member","state":"good","text":"b is a member"},
                 {"node":"b","about":"firewall","state":"bad","text":"it is shut"},
                 {"node":"a","about":"tunnel","state":"unknown","text":"not tried"}]}""");
         assertEquals(Exit.DONE, run("why", "b", "--verbose"));
         assertEquals(
                 """
-                a does not reach b: on b, it is shut
+                a does not reach b
 
                      NODE  CHECKED   FOUND
                 ok   a     member    b is a member
@@ -78,7 +77,7 @@ class WhyCommandsTest {
                 "/v1/ping",
                 200,
                 """
-                {"name":"b","path":"none","endpoint":"192.0.2.2:51820","mtu":1420,"hops":[
+                {"name":"b","pathInfo":{"kind":"none"},"endpoint":"192.0.2.2:51820","mtu":1420,"hops":[
                 {"from":"a","to":"b","sent":2,"micros":[]}]}""");
         assertEquals(Exit.FAILED, run("ping", "b"));
         assertEquals(
@@ -123,12 +122,6 @@ class WhyCommandsTest {
                         denied,
                         skew,
                         new Diagnosis("share-empty", "elsewhere", List.of(), List.of(), null));
-        var explanation =
-                new Explanation(
-                        false,
-                        denied.line(),
-                        List.of(Step.bad("b", "rule", denied.line())),
-                        Diagnosis.findings(problems));
         List<Attempt> rows =
                 List.of(
                         attempt("a", Attempt.Outcome.CONNECTED, 1500L),
@@ -136,8 +129,9 @@ class WhyCommandsTest {
         agent.answer(
                 "/v1/why",
                 200,
-                new WhyDetail(
-                                explanation,
+                new WhyResult(
+                                false,
+                                List.of(Step.bad("b", "rule", denied.line())),
                                 "headline",
                                 List.of("note"),
                                 List.of(),

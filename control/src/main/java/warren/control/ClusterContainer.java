@@ -8,6 +8,24 @@ package warren.control;
 /// @param network `warren`, a named network, or the subnet of another isolated network
 /// @param address its IPv4 address
 /// @param state `running`, `starting`, `unhealthy`, or `unknown` if its node is dead
+/// @param readiness the state by which DNS ranks the container: `ready`, `starting`, `unhealthy`,
+///     `paused`, `stopping`, or `unknown` if its node is dead
+/// @param passesHealthCheck whether the container is ready and is known to have a health check
 public record ClusterContainer(
-        String name, String node, String nodeId, String network, String address, String state)
-        implements Message {}
+        String name,
+        String node,
+        String nodeId,
+        String network,
+        String address,
+        String state,
+        String readiness,
+        boolean passesHealthCheck)
+        implements Message {
+    /// The most specific word for the container's state.
+    public String stateText() {
+        if (passesHealthCheck) {
+            return "healthy";
+        }
+        return readiness.equals("ready") ? state : readiness;
+    }
+}

@@ -2,23 +2,21 @@
 package warren.control;
 
 import java.util.List;
-import warren.control.text.Printable;
+import warren.control.api.Diagnosis;
 
-/// The response to `warren why` and `warren doctor`.
-///
-/// @param good whether all checks passed
-/// @param verdict one sentence: the cause, and what to do
-/// @param steps the checks performed, in order
-/// @param findings the problems found, the most relevant first
-public record Explanation(boolean good, String verdict, List<Step> steps, List<Finding> findings)
-        implements Message {
-    public Explanation(boolean good, String verdict, List<Step> steps) {
-        this(good, verdict, steps, List.of());
-    }
+/// What the responses to `warren why` and `warren doctor` have in common.
+public interface Explanation extends Message {
+    /// Whether all checks passed.
+    boolean good();
 
-    public Explanation {
-        findings = Step.truncated(findings);
-        verdict = Printable.of(verdict);
-        steps = Step.truncated(steps);
-    }
+    /// One sentence: the cause, and what to do.
+    String verdict();
+
+    /// The checks performed, in order.
+    List<Step> steps();
+
+    /// The problems found, the most relevant first.
+    List<Diagnosis> diagnoses();
+
+    List<Finding> findings();
 }

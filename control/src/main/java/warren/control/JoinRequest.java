@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.control.text.TokenText;
@@ -14,20 +15,21 @@ import warren.control.text.TokenText;
 ///     addresses
 /// @param allowOverlap whether host routes may overlap the overlay network
 /// @param via `HOST[:PORT]` of a member, tried before the token's addresses; null for none
+/// @param forgetAfterSeconds how long the node may be unreachable before the cluster forgets it;
+///     null for a permanent node
 public record JoinRequest(
         String token,
         @Nullable String name,
         List<String> endpoints,
         boolean allowOverlap,
-        @Nullable String via)
+        @Nullable String via,
+        @Nullable Long forgetAfterSeconds)
         implements Message {
-    public JoinRequest(
-            String token, @Nullable String name, List<String> endpoints, boolean allowOverlap) {
-        this(token, name, endpoints, allowOverlap, null);
-    }
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
+    public static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
     public JoinRequest(String token, @Nullable String name, List<String> endpoints) {
-        this(token, name, endpoints, false);
+        this(token, name, endpoints, false, null, null);
     }
 
     public JoinRequest {

@@ -59,7 +59,7 @@ final class Json {
     }
 
     private static void writeFields(Record message, JsonGenerator out) {
-        for (Field field : RecordLayout.of(message.getClass()).fields) {
+        for (Field field : RecordLayout.of(message.getClass()).written) {
             Object value = field.get(message);
             if (!field.inline) {
                 out.writeName(field.name);

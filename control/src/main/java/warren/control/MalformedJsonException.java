@@ -10,7 +10,7 @@ import tools.jackson.core.TokenStreamLocation;
 public final class MalformedJsonException extends IOException {
     private static final long serialVersionUID = 1;
 
-    MalformedJsonException(String message) {
+    public MalformedJsonException(String message) {
         super(message);
     }
 

@@ -3,6 +3,8 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.api.PathInfo;
+import warren.control.json.Derived;
 import warren.control.text.Printable;
 
 /// One node's paths to some of its peers, and the problems that its local checks found.
@@ -16,13 +18,17 @@ public record MatrixRow(String id, List<Cell> cells, List<Finding> findings) imp
     }
 
     /// @param id the peer's ID
-    /// @param path as in [PeerStatus]; `none` on an idle pair
     /// @param down whether the peer is dead or has stopped answering
     /// @param micros the gossip round-trip time; null if not measured
-    public record Cell(String id, String path, boolean down, @Nullable Long micros) {
+    /// @param pathInfo has the kind `NONE` on an idle pair
+    public record Cell(String id, boolean down, @Nullable Long micros, PathInfo pathInfo) {
         public Cell {
             id = Printable.of(id);
-            path = Printable.of(path);
+        }
+
+        @Derived(1)
+        public String path() {
+            return pathInfo.text();
         }
     }
 }

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
+import java.util.List;
+
 /// The only response that contains an invitation's text.
 ///
 /// @param invitation the secret text for `warren join`
 /// @param expires in RFC 3339 format, UTC
-public record NewInvitation(String invitation, String id, String expires, int uses)
+/// @param warnings why a node may be unable to use the invitation, one sentence each
+
+public record NewInvitation(
+        String invitation, String id, String expires, int uses, List<String> warnings)
         implements Message {
     @Override
     public String toString() {

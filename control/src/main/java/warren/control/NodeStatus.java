@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tunnel `kernel` or `userspace`
 /// @param blocks the prefixes of the overlay network it owns
 /// @param endpoints the addresses at which others try to reach it
-/// @param version its release; null if unknown, as before 0.1.0
+/// @param version its release; null if unknown
 /// @param capabilities the optional protocol features it advertises
 public record NodeStatus(
         String name,
@@ -26,17 +26,6 @@ public record NodeStatus(
         @Nullable String version,
         List<String> capabilities)
         implements Message {
-    public NodeStatus(
-            String name,
-            String id,
-            String address,
-            String publicKey,
-            String tunnel,
-            List<String> blocks,
-            List<String> endpoints) {
-        this(name, id, address, publicKey, tunnel, blocks, endpoints, null, List.of());
-    }
-
     public NodeStatus {
         capabilities = List.copyOf(capabilities);
         blocks = List.copyOf(blocks);

@@ -3,6 +3,8 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.api.Diagnosis;
+import warren.control.json.Derived;
 
 /// What one node finds on its own side of the path to another.
 ///
@@ -10,20 +12,25 @@ import org.jspecify.annotations.Nullable;
 /// @param clockMillis its clock, as Unix time
 /// @param heardSeconds time since the last packet from the other node; null if there was none
 /// @param steps the checks that it ran on its own machine
-/// @param findings the problems among the steps; older agents send none
+/// @param diagnoses one for each bad step, in the same order
+/// @param targetResponds whether the container or device in the request responds to its own node;
+///     null from version 0.3.0
 public record PathSide(
         String node,
         long clockMillis,
         @Nullable Long heardSeconds,
         List<Step> steps,
-        List<Finding> findings)
+        List<Diagnosis> diagnoses,
+        @Nullable Boolean targetResponds)
         implements Message {
-    public PathSide(String node, long clockMillis, @Nullable Long heardSeconds, List<Step> steps) {
-        this(node, clockMillis, heardSeconds, steps, List.of());
+    public PathSide {
+        steps = Step.truncated(steps);
+        diagnoses = Step.truncated(diagnoses);
     }
 
-    public PathSide {
-        findings = Step.truncated(findings);
-        steps = Step.truncated(steps);
+    /// Version 0.3.0 reads no more diagnoses than there are findings.
+    @Derived(4)
+    public List<Finding> findings() {
+        return Diagnosis.findings(diagnoses);
     }
 }

@@ -3,19 +3,32 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.api.Diagnosis;
+import warren.control.api.PathInfo;
+import warren.control.json.Derived;
 import warren.control.text.Printable;
 
 /// The response to `warren ping`: the path to a node.
 ///
-/// @param path as in [PeerStatus]
 /// @param endpoint the address to which WireGuard sends now; null if unknown
 /// @param mtu the largest packet that the tunnel carries to the node
 /// @param hops the end-to-end path first, then each leg if it is relayed
+/// @param diagnosis a fault of a path that answers, such as a long round trip; null if it has none
 public record PingReport(
-        String name, String path, @Nullable String endpoint, int mtu, List<Hop> hops)
+        String name,
+        @Nullable String endpoint,
+        int mtu,
+        List<Hop> hops,
+        PathInfo pathInfo,
+        @Nullable Diagnosis diagnosis)
         implements Message {
     public PingReport {
         hops = List.copyOf(hops);
+    }
+
+    @Derived(1)
+    public String path() {
+        return pathInfo.text();
     }
 
     /// The round-trip times between two nodes.

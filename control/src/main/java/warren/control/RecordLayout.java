@@ -5,8 +5,12 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import warren.control.json.Derived;
 import warren.control.json.Inline;
 
 /// What [Json] needs to know about a record class. The JDK computes this anew for each query, which
@@ -20,7 +24,7 @@ final class RecordLayout {
                 }
             };
 
-    /// One component of the record.
+    /// One component of the record, or a [Derived] method.
     static final class Field {
         final String name;
         final Type type;
@@ -28,28 +32,26 @@ final class RecordLayout {
         /// See [Inline].
         final boolean inline;
 
-        private final RecordComponent component;
         private final Method accessor;
 
         /// Computed on first use, because reading type annotations slows down a command's start.
         private volatile @Nullable Boolean nullable;
 
-        private Field(RecordComponent component) {
-            this.component = component;
-            this.name = component.getName();
-            this.type = component.getGenericType();
-            this.inline = component.isAnnotationPresent(Inline.class);
-            this.accessor = component.getAccessor();
+        private Field(Method accessor, boolean inline) {
+            this.name = accessor.getName();
+            this.type = accessor.getGenericReturnType();
+            this.inline = inline;
+            this.accessor = accessor;
         }
 
         Class<?> rawType() {
-            return component.getType();
+            return accessor.getReturnType();
         }
 
         boolean isNullable() {
             Boolean known = nullable;
             if (known == null) {
-                known = component.getAnnotatedType().isAnnotationPresent(Nullable.class);
+                known = accessor.getAnnotatedReturnType().isAnnotationPresent(Nullable.class);
                 nullable = known;
             }
             return known;
@@ -64,7 +66,12 @@ final class RecordLayout {
         }
     }
 
+    /// The components.
     final List<Field> fields;
+
+    /// The components and the derived fields.
+    final List<Field> written;
+
     private final Constructor<?> constructor;
 
     private RecordLayout(Class<?> type) {
@@ -72,10 +79,21 @@ final class RecordLayout {
         Field[] all = new Field[components.length];
         Class<?>[] types = new Class<?>[components.length];
         for (int i = 0; i < components.length; i++) {
-            all[i] = new Field(components[i]);
+            all[i] =
+                    new Field(
+                            components[i].getAccessor(),
+                            components[i].isAnnotationPresent(Inline.class));
             types[i] = components[i].getType();
         }
         this.fields = List.of(all);
+        this.written = new ArrayList<>(fields);
+        SortedMap<Integer, Field> derived = new TreeMap<>();
+        for (Method method : type.getDeclaredMethods()) {
+            if (method.isAnnotationPresent(Derived.class)) {
+                derived.put(method.getAnnotation(Derived.class).value(), new Field(method, false));
+            }
+        }
+        derived.forEach(written::add);
         try {
             this.constructor = type.getDeclaredConstructor(types);
         } catch (NoSuchMethodException e) {

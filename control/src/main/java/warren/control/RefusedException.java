@@ -1,20 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import warren.control.api.Diagnosis;
+import warren.control.api.ProblemException;
 
-/// The agent refused, or no agent is running. The message is the one line to print.
-public final class RefusedException extends IOException {
+/// The agent has refused a request, or no agent is running.
+public final class RefusedException extends ProblemException {
     private static final long serialVersionUID = 1;
 
-    private final transient Problem problem;
+    private final boolean retryable;
 
-    public RefusedException(Problem problem) {
-        super(problem.line());
-        this.problem = problem;
+    /// @param retryable whether the same request may succeed later
+    public RefusedException(Diagnosis problem, boolean retryable) {
+        this(problem, retryable, null);
     }
 
-    public Problem problem() {
-        return problem;
+    public RefusedException(Diagnosis problem, boolean retryable, @Nullable Throwable cause) {
+        super(problem, cause);
+        this.retryable = retryable;
+    }
+
+    /// @param hint what the user can do about it
+    public static RefusedException of(String error, @Nullable String hint) {
+        return (hint == null ? Diagnosis.of(error) : Diagnosis.of(error).fix(hint)).refusal();
+    }
+
+    public boolean isRetryable() {
+        return retryable;
+    }
+
+    /// Puts a prefix such as `cannot join: ` before the summary. This refusal becomes the cause.
+    public RefusedException withContext(String prefix) {
+        return new RefusedException(
+                problem().withSummary(prefix + problem().summary()), retryable, this);
     }
 }

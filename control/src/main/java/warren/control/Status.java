@@ -3,6 +3,8 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.api.Diagnosis;
+import warren.control.json.Derived;
 
 /// What `warren status` shows.
 ///
@@ -11,26 +13,24 @@ import org.jspecify.annotations.Nullable;
 /// @param network the overlay network in CIDR notation; null while uninitialised
 /// @param node this node; null while uninitialised
 /// @param containers the containers attached to this node
-/// @param problems what the agent is failing to do, one sentence each
 /// @param secret the state of the cluster secret; null while uninitialised
 /// @param peers how many of the others it reaches; null while uninitialised
 /// @param unencrypted names of the nodes to which it sends containers' packets unencrypted
 /// @param peerVersions how many peers run each release, the most common first
-/// @param key the WireGuard key; null while uninitialised, and from older agents
-/// @param findings the problems with their codes; empty from older agents
+/// @param key the WireGuard key; null while uninitialised
+/// @param diagnoses what is wrong on this node, or with its peers
 public record Status(
         State state,
         @Nullable String cluster,
         @Nullable String network,
         @Nullable NodeStatus node,
         List<ContainerStatus> containers,
-        List<String> problems,
         @Nullable SecretStatus secret,
         @Nullable PeerCount peers,
         List<String> unencrypted,
         List<VersionCount> peerVersions,
         @Nullable KeyStatus key,
-        List<Finding> findings)
+        List<Diagnosis> diagnoses)
         implements Message {
 
     /// Whether the node belongs to a cluster. The names are part of the API.
@@ -41,123 +41,29 @@ public record Status(
         FAILED
     }
 
-    public Status(
-            State state,
-            @Nullable String cluster,
-            @Nullable String network,
-            @Nullable NodeStatus node,
-            List<ContainerStatus> containers,
-            List<String> problems) {
-        this(state, cluster, network, node, containers, problems, null, null, List.of());
-    }
-
-    public Status(
-            State state,
-            @Nullable String cluster,
-            @Nullable String network,
-            @Nullable NodeStatus node,
-            List<ContainerStatus> containers,
-            List<String> problems,
-            @Nullable SecretStatus secret,
-            @Nullable PeerCount peers,
-            List<String> unencrypted) {
-        this(
-                state,
-                cluster,
-                network,
-                node,
-                containers,
-                problems,
-                secret,
-                peers,
-                unencrypted,
-                List.of());
-    }
-
-    public Status(
-            State state,
-            @Nullable String cluster,
-            @Nullable String network,
-            @Nullable NodeStatus node,
-            List<ContainerStatus> containers,
-            List<String> problems,
-            @Nullable SecretStatus secret,
-            @Nullable PeerCount peers,
-            List<String> unencrypted,
-            List<VersionCount> peerVersions) {
-        this(
-                state,
-                cluster,
-                network,
-                node,
-                containers,
-                problems,
-                secret,
-                peers,
-                unencrypted,
-                peerVersions,
-                null);
-    }
-
-    public Status(
-            State state,
-            @Nullable String cluster,
-            @Nullable String network,
-            @Nullable NodeStatus node,
-            List<ContainerStatus> containers,
-            List<String> problems,
-            @Nullable SecretStatus secret,
-            @Nullable PeerCount peers,
-            List<String> unencrypted,
-            List<VersionCount> peerVersions,
-            @Nullable KeyStatus key) {
-        this(
-                state,
-                cluster,
-                network,
-                node,
-                containers,
-                problems,
-                secret,
-                peers,
-                unencrypted,
-                peerVersions,
-                key,
-                List.of());
-    }
-
     public Status {
-        findings = List.copyOf(findings);
+        diagnoses = List.copyOf(diagnoses);
         peerVersions = List.copyOf(peerVersions);
         containers = List.copyOf(containers);
-        problems = List.copyOf(problems);
+
         unencrypted = List.copyOf(unencrypted);
     }
 
-    /// Replaces the findings, and the problems with their lines.
-    public Status withFindings(List<Finding> found) {
+    /// The status of an agent before `init` or `join`, or of one that cannot use its state.
+    public static Status withoutNode(State state, List<Diagnosis> diagnoses) {
         return new Status(
-                state,
-                cluster,
-                network,
-                node,
-                containers,
-                found.stream().map(Finding::line).toList(),
-                secret,
-                peers,
-                unencrypted,
-                peerVersions,
-                key,
-                found);
+                state, null, null, null, List.of(), null, null, List.of(), List.of(), null,
+                diagnoses);
     }
 
-    /// The status of an agent before `init` or `join`.
-    public static Status uninitialised(List<String> problems) {
-        return new Status(State.UNINITIALISED, null, null, null, List.of(), problems);
+    /// Each diagnosis as one sentence.
+    @Derived(5)
+    public List<String> problems() {
+        return diagnoses.stream().map(Diagnosis::line).toList();
     }
 
-    /// The status of an agent that cannot use the state on disk.
-    public static Status failed(String problem) {
-        return new Status(State.FAILED, null, null, null, List.of(), List.of(problem));
+    @Derived(11)
+    public List<Finding> findings() {
+        return Diagnosis.findings(diagnoses);
     }
 }

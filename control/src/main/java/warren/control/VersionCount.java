@@ -5,5 +5,5 @@ import org.jspecify.annotations.Nullable;
 
 /// How many peers run one release.
 ///
-/// @param version null if unknown, as before 0.1.0
+/// @param version null if unknown
 public record VersionCount(@Nullable String version, int count) implements Message {}

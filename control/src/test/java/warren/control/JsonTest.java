@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import warren.control.api.Diagnosis;
+import warren.control.api.ErrorResponse;
+import warren.control.api.PathInfo;
 
 /// Compares the JSON that other tools rely on character by character, and reads it back.
 class JsonTest {
@@ -20,7 +23,9 @@ class JsonTest {
                     "a2V5",
                     "userspace",
                     List.of("10.100.4.0/26"),
-                    List.of("192.0.2.1:51820"));
+                    List.of("192.0.2.1:51820"),
+                    null,
+                    List.of());
 
     private static final PeerStatus PEER =
             new PeerStatus(
@@ -29,13 +34,18 @@ class JsonTest {
                     "fd00::2",
                     "a2V5Mg==",
                     "alive",
-                    "direct",
                     "192.0.2.2:51820",
                     7L,
                     148,
                     240,
                     1420,
-                    List.of("10.100.5.0/26", "10.100.0.3/32"));
+                    List.of("10.100.5.0/26", "10.100.0.3/32"),
+                    null,
+                    List.of(),
+                    List.of(),
+                    new PathInfo(PathInfo.Kind.DIRECT, null, null),
+                    null,
+                    false);
 
     @Test
     void nodeStatusMatchesTheContract() {
@@ -46,14 +56,16 @@ class JsonTest {
                         "10.100.0.0/16",
                         NODE,
                         List.of(new ContainerStatus("c1", "10.100.0.2")),
-                        List.of("a problem"),
                         new SecretStatus(
                                 2,
                                 3,
                                 List.of(new SecretStatus.Waiting("b", "00", true)),
                                 List.of(new NodeRef("x", "01"))),
                         new PeerCount(9, 7, 1),
-                        List.of("b"));
+                        List.of("b"),
+                        List.of(),
+                        null,
+                        List.of(Diagnosis.of("code", "a problem")));
         assertEquals(
                 "{\"state\":\"joined\",\"cluster\":\"f6c3227a70\",\"network\":\"10.100.0.0/16\","
                         + "\"node\":{\"name\":\"alpha\",\"id\":\"00112233445566778899\","
@@ -68,7 +80,11 @@ class JsonTest {
                         + "\"evicted\":[{\"name\":\"x\",\"id\":\"01\"}],\"schedule\":null},"
                         + "\"peers\":{\"total\":9,\"connected\":7,\"idle\":1},"
                         + "\"unencrypted\":[\"b\"],"
-                        + "\"peerVersions\":[],\"key\":null,\"findings\":[]}",
+                        + "\"peerVersions\":[],\"key\":null,"
+                        + "\"findings\":[{\"code\":\"code\",\"cause\":\"a problem\","
+                        + "\"remedy\":\"\",\"command\":null,\"node\":null}],"
+                        + "\"diagnoses\":[{\"code\":\"code\",\"summary\":\"a problem\","
+                        + "\"evidence\":[],\"remedies\":[],\"node\":null}]}",
                 status.jsonText());
     }
 
@@ -80,7 +96,10 @@ class JsonTest {
                         + "\"endpoint\":\"192.0.2.2:51820\",\"lastHandshakeSeconds\":7,"
                         + "\"rxBytes\":148,\"txBytes\":240,\"mtu\":1420,"
                         + "\"blocks\":[\"10.100.5.0/26\",\"10.100.0.3/32\"],"
-                        + "\"version\":null,\"capabilities\":[],\"problems\":[]}]",
+                        + "\"version\":null,\"capabilities\":[],\"problems\":[],"
+                        + "\"pathInfo\":{\"kind\":\"direct\",\"relay\":null,\"peerRole\":null},"
+                        + "\"ephemeral\":false,\"forgetAfterSeconds\":null,"
+                        + "\"acceptsWebSocket\":false}]",
                 Message.jsonText(List.of(PEER)));
     }
 
@@ -96,7 +115,7 @@ class JsonTest {
     void diagnosticMessagesKeepTheirFormat() {
         assertEquals(
                 "{\"ask\":\"side\",\"node\":\"0011\",\"target\":null,\"by\":\"22\"}",
-                MemberQuestion.about(MemberQuestion.Ask.SIDE, "0011", null).by("22").jsonText());
+                new MemberQuestion(MemberQuestion.Ask.SIDE, "0011", null, "22").jsonText());
     }
 
     @Test
@@ -108,6 +127,11 @@ class JsonTest {
                         "n",
                         NODE,
                         List.of(new ContainerStatus("c1", "10.100.0.2")),
+                        null,
+                        null,
+                        List.of(),
+                        List.of(),
+                        null,
                         List.of());
         assertEquals(joined, Message.read(Status.class, joined.json()));
         PeerCount peers = new PeerCount(9, 7, 1);
@@ -118,12 +142,14 @@ class JsonTest {
                         "n",
                         NODE,
                         List.of(),
-                        List.of(),
                         null,
                         peers,
-                        List.of("b"));
+                        List.of("b"),
+                        List.of(),
+                        null,
+                        List.of());
         assertEquals(counted, Message.read(Status.class, counted.json()));
-        Status idle = Status.uninitialised(List.of());
+        Status idle = Status.withoutNode(Status.State.UNINITIALISED, List.of());
         assertEquals(idle, Message.read(Status.class, idle.json()));
         assertEquals(
                 List.of(PEER), Message.readList(PeerStatus.class, Message.json(List.of(PEER))));
@@ -135,7 +161,10 @@ class JsonTest {
         assertEquals(trust, Message.read(Trust.class, trust.json()));
         assertEquals(new Token("t"), Message.read(Token.class, new Token("t").json()));
         assertEquals(
-                new Problem("e", "h"), Message.read(Problem.class, new Problem("e", "h").json()));
+                ErrorResponse.of(RefusedException.of("e", "h")),
+                Message.read(
+                        ErrorResponse.class,
+                        ErrorResponse.of(RefusedException.of("e", "h")).json()));
     }
 
     @Test
@@ -158,7 +187,23 @@ class JsonTest {
     void uncontactedPeerHasNullsNotZeros() throws MalformedJsonException {
         PeerStatus unheard =
                 new PeerStatus(
-                        "n", "i", "a", "k", "suspect", "none", null, null, 0, 0, 1420, List.of());
+                        "n",
+                        "i",
+                        "a",
+                        "k",
+                        "suspect",
+                        null,
+                        null,
+                        0,
+                        0,
+                        1420,
+                        List.of(),
+                        null,
+                        List.of(),
+                        List.of(),
+                        new PathInfo(PathInfo.Kind.NONE, null, null),
+                        null,
+                        false);
         PeerStatus back =
                 Message.readList(PeerStatus.class, Message.json(List.of(unheard))).getFirst();
         assertNull(back.endpoint());
@@ -173,7 +218,7 @@ class JsonTest {
 
     @Test
     void noControlCodeOfAnotherNodeReachesATerminal() {
-        String line = new Problem("not JSON: x\u001bc", "\u202e").line();
+        String line = RefusedException.of("not JSON: x\u001bc", "\u202e").getMessage();
         assertEquals("not JSON: x?c; ?", line);
     }
 

@@ -16,9 +16,9 @@ import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.DockerNetwork;
+import warren.control.DoctorResult;
 import warren.control.EndpointRequest;
 import warren.control.Endpoints;
-import warren.control.Explanation;
 import warren.control.FastPathStatus;
 import warren.control.InitRequest;
 import warren.control.InvitationStatus;
@@ -43,9 +43,8 @@ import warren.control.Trust;
 import warren.control.TrustRequest;
 import warren.control.WebSocketStatus;
 import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.control.api.AgentClient;
-import warren.control.api.ContainerDetail;
-import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
 
 /// The routes of an [AgentClient] as methods, so that a test can pass one as a method reference.
@@ -69,7 +68,7 @@ public final class AgentCalls {
     }
 
     public NewInvitation invite(InviteRequest request) throws IOException {
-        return http.call(Routes.CREATE_INVITATION, request).created();
+        return http.call(Routes.CREATE_INVITATION, request);
     }
 
     public List<InvitationStatus> invitations() throws IOException {
@@ -132,29 +131,29 @@ public final class AgentCalls {
     }
 
     public Status status() throws IOException {
-        return http.call(Routes.STATUS).status();
+        return http.call(Routes.STATUS);
     }
 
     public List<ClusterContainer> containers() throws IOException {
-        return http.call(Routes.CONTAINERS).stream().map(ContainerDetail::container).toList();
+        return http.call(Routes.CONTAINERS).stream().toList();
     }
 
     public List<PeerStatus> peers() throws IOException {
-        return http.call(Routes.PEERS).stream().map(PeerDetail::peer).toList();
+        return http.call(Routes.PEERS).stream().toList();
     }
 
     /// Explains why a target is or is not reachable from a source.
-    public Explanation why(WhyRequest request) throws IOException {
-        return http.call(Routes.WHY, request).explanation();
+    public WhyResult why(WhyRequest request) throws IOException {
+        return http.call(Routes.WHY, request);
     }
 
     public PingReport ping(NodeRequest request) throws IOException {
-        return http.call(Routes.PING, request).report();
+        return http.call(Routes.PING, request);
     }
 
     /// Checks this machine against the network requirements.
-    public Explanation doctor() throws IOException {
-        return http.call(Routes.DOCTOR).explanation();
+    public DoctorResult doctor() throws IOException {
+        return http.call(Routes.DOCTOR);
     }
 
     public AddressReport addresses() throws IOException {
@@ -204,6 +203,6 @@ public final class AgentCalls {
     }
 
     public CniSetup cni(boolean enabled) throws IOException {
-        return http.call(enabled ? Routes.ENABLE_CNI : Routes.DISABLE_CNI).get().setup();
+        return http.call(enabled ? Routes.ENABLE_CNI : Routes.DISABLE_CNI).get();
     }
 }

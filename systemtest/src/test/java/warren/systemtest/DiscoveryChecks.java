@@ -85,7 +85,7 @@ record DiscoveryChecks(DockerCluster cluster) {
                         agent.call(Routes.CONTAINERS).stream()
                                 .anyMatch(
                                         it ->
-                                                it.container().name().equals(container)
+                                                it.name().equals(container)
                                                         && state.equals(it.readiness())));
     }
 }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import warren.control.DoctorResult;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.RefusedException;
@@ -61,7 +62,7 @@ record FaultAudit(FaultLab lab, Fault fault) {
     private Explanation ask(WarrenNode node, String command) throws IOException {
         AgentCalls agent = node.control();
         return switch (command) {
-            case "status" -> new Explanation(true, "", List.of(), agent.status().findings());
+            case "status" -> new DoctorResult(true, "", List.of(), agent.status().diagnoses());
             case "doctor" -> agent.doctor();
             default -> agent.why(new WhyRequest(null, node == lab.a ? FaultLab.CB : FaultLab.CA));
         };

@@ -221,7 +221,7 @@ final class FaultTableTest {
         } catch (RefusedException e) {
             return List.of(
                     agent.status().findings().stream()
-                            .filter(finding -> finding.line().equals(e.problem().error()))
+                            .filter(finding -> finding.line().equals(e.problem().cause()))
                             .findFirst()
                             .orElseThrow(() -> e));
         }

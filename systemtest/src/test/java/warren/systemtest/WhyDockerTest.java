@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.Message;
+import warren.control.WhyResult;
 import warren.control.api.Attempt;
-import warren.control.api.WhyDetail;
 import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Docker;
@@ -82,7 +82,7 @@ final class WhyDockerTest {
     private static List<Attempt> attempts(WarrenNode on, String from, String to)
             throws IOException {
         String json = on.warren("why", from, to, "--json").orFail().out();
-        return Message.read(WhyDetail.class, json.getBytes(StandardCharsets.UTF_8)).attempts();
+        return Message.read(WhyResult.class, json.getBytes(StandardCharsets.UTF_8)).attempts();
     }
 
     @ParameterizedTest

@@ -24,7 +24,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
-import warren.control.Problem;
+import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 
 /// Derives the [Admissions] from the map and the grants, and keeps granted addresses from other
@@ -181,7 +181,7 @@ public final class AccessControl {
     /// may.
     ///
     /// @param names null if they are unknown
-    public @Nullable Problem obstacle(
+    public @Nullable Diagnosis obstacle(
             NetworkMap map, IpAddress address, @Nullable ContainerNames names) {
         if (addressesInUse(map).contains(address)) {
             return null;

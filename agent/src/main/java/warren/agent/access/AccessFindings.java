@@ -14,7 +14,6 @@ import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-import warren.control.Problem;
 import warren.control.api.Diagnosis;
 import warren.control.text.NameList;
 import warren.control.text.ShellText;
@@ -73,13 +72,14 @@ final class AccessFindings {
         return found;
     }
 
-    static Problem stillGranted(NamedAddress grant, String holder) {
-        return new Problem(
-                "an access rule on node %s still admits %s as %s"
-                        .formatted(holder, grant.address(), grant.name()),
-                "use another address, reconnect that node's agent, or run `warren forget "
-                        + ShellText.quote(holder)
-                        + "` if it is gone");
+    static Diagnosis stillGranted(NamedAddress grant, String holder) {
+        return Diagnosis.of(
+                        "an access rule on node %s still admits %s as %s"
+                                .formatted(holder, grant.address(), grant.name()))
+                .fix(
+                        "use another address, reconnect that node's agent, or run `warren forget "
+                                + ShellText.quote(holder)
+                                + "` if it is gone");
     }
 
     private static Diagnosis quarantined(NetworkMap map, NamedAddress grant, NodeId holder) {
@@ -91,7 +91,7 @@ final class AccessFindings {
     static Diagnosis quarantined(String container, NamedAddress grant, String holder) {
         return ProblemCode.ADDRESS_QUARANTINED
                 .of(container + " cannot send to other nodes")
-                .because(stillGranted(grant, holder).error())
+                .because(stillGranted(grant, holder).summary())
                 .fix("start or reconnect the agent on " + holder)
                 .fix("give " + container + " another address in the same subnet")
                 .fix(

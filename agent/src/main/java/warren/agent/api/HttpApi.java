@@ -11,11 +11,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import warren.agent.problem.Refusal;
 import warren.control.MalformedJsonException;
-import warren.control.Problem;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
+import warren.control.api.ErrorResponse;
 import warren.control.api.Route;
 import warren.control.api.Routes;
 
@@ -42,20 +41,20 @@ public final class HttpApi {
         }
         routing.get("/metrics", new MetricsRoute(agent::metrics))
                 .post("/v1/cni", this::cni)
-                .any((_, response) -> JsonServer.send(response, 404, unknown()));
+                .any(
+                        (_, response) ->
+                                fail(
+                                        response,
+                                        404,
+                                        RefusedException.of(
+                                                "the agent has no such endpoint",
+                                                "check that the agent and the command are the same version")));
     }
 
     private void cni(ServerRequest request, ServerResponse response) throws IOException {
         CniResponse answer = agent.cni(JsonServer.body(request));
         byte[] json = answer.json().getBytes(StandardCharsets.UTF_8);
         JsonServer.send(response, answer.isDone() ? 200 : 409, json);
-    }
-
-    private static byte[] unknown() {
-        return new Problem(
-                        "the agent has no such endpoint",
-                        "check that the agent and the command are the same version")
-                .json();
     }
 
     private <Q, R> Handler handler(Route<Q, R> route) {
@@ -65,21 +64,21 @@ public final class HttpApi {
                         agent.call(route, route.request().reader().read(JsonServer.body(request)));
                 JsonServer.send(response, 200, route.response().writer().apply(result));
             } catch (MalformedJsonException e) {
-                JsonServer.send(response, 400, new Problem(text(e), null).json());
+                fail(response, 400, e);
             } catch (RefusedException e) {
-                JsonServer.send(response, 409, RefusalDetail.of(e).json());
+                fail(response, 409, e);
             } catch (IOException e) {
                 LOG.log(
                         Level.WARNING,
                         "request failed path={0} reason={1}",
                         request.path().path(),
-                        text(e));
-                JsonServer.send(response, 500, Refusal.detail(e).json());
+                        Diagnosis.of(e).line());
+                fail(response, 500, e);
             }
         };
     }
 
-    private static String text(IOException e) {
-        return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+    private static void fail(ServerResponse response, int status, IOException failure) {
+        JsonServer.send(response, status, ErrorResponse.of(failure).json());
     }
 }

@@ -26,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import warren.control.Problem;
 import warren.control.RefusedException;
 
 /// An HTTP server on a Unix socket that only root may use. Each request runs on a virtual thread of
@@ -161,7 +160,7 @@ public final class JsonServer implements AutoCloseable {
         try (InputStream stream = request.content().inputStream()) {
             byte[] body = stream.readNBytes(BODY_LIMIT + 1);
             if (body.length > BODY_LIMIT) {
-                throw new RefusedException(new Problem("the request is too long", null));
+                throw RefusedException.of("the request is too long", null);
             }
             return body;
         }

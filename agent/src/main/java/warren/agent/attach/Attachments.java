@@ -31,7 +31,6 @@ import warren.agent.map.LocalNetworks;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.Refusal;
 import warren.agent.reconcile.ContainerStep;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.address.AddressPlan;
@@ -42,7 +41,6 @@ import warren.cluster.node.NodeId;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.Detachment;
-import warren.control.Problem;
 import warren.control.ProtectedAttachRequest;
 import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
@@ -99,7 +97,7 @@ public final class Attachments implements AddressPool, Feature {
         try {
             rule = AccessRule.parse(request.allow());
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(String.valueOf(e.getMessage()), null);
+            throw RefusedException.of(String.valueOf(e.getMessage()), null);
         }
         return attach(request.container(), rule);
     }
@@ -152,7 +150,7 @@ public final class Attachments implements AddressPool, Feature {
         }
         String user = step.nameOf(address);
         if (user != null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     address + " is in use on node " + owner.record().name() + " by " + user,
                     dead
                             ? "that node's agent does not answer; if the node is gone, release its addresses with `warren forget "
@@ -173,11 +171,13 @@ public final class Attachments implements AddressPool, Feature {
     /// @param names the new container's names; null if they are unknown
     public void awaitRecall(IpAddress address, @Nullable ContainerNames names) throws IOException {
         long deadlineNanos = host.nanoTime() + RECALL_TIMEOUT.toNanos();
-        Loop.Work<Optional<Problem>> obstacle =
+        Loop.Work<Optional<Diagnosis>> obstacle =
                 () -> Optional.ofNullable(access.obstacle(map.get(), address, names));
-        for (Optional<Problem> found = call(obstacle); found.isPresent(); found = call(obstacle)) {
+        for (Optional<Diagnosis> found = call(obstacle);
+                found.isPresent();
+                found = call(obstacle)) {
             if (host.nanoTime() - deadlineNanos >= 0) {
-                throw new RefusedException(found.get());
+                throw found.get().refusal();
             }
             host.sleep(POLL_NANOS);
         }
@@ -278,7 +278,7 @@ public final class Attachments implements AddressPool, Feature {
                 () -> {
                     AddressPlan.Allocation.Refused refused = containers.exhaustion(members());
                     if (refused != null) {
-                        throw Refusal.of(refused.message(), refused.hint());
+                        throw RefusedException.of(refused.message(), refused.hint());
                     }
                 });
     }
@@ -393,7 +393,7 @@ public final class Attachments implements AddressPool, Feature {
                     return address;
                 }
                 case AddressPlan.Allocation.Refused(String message, String hint) ->
-                        throw Refusal.of(message, hint);
+                        throw RefusedException.of(message, hint);
                 case AddressPlan.Allocation.Wait(long untilNanos) -> {
                     if (deadlineNanos - untilNanos < 0) {
                         throw new IOException("no address became free in time; try again");
@@ -416,7 +416,7 @@ public final class Attachments implements AddressPool, Feature {
         } catch (IllegalArgumentException _) {
             // Reported below, together with addresses of the other family.
         }
-        throw Refusal.of(
+        throw RefusedException.of(
                 "not an IPv4 address or network: " + text,
                 "as in 10.100.0.2; a network has no host bits");
     }
@@ -424,7 +424,7 @@ public final class Attachments implements AddressPool, Feature {
     private static String interfaceName(@Nullable String wanted) throws RefusedException {
         String name = wanted == null ? Container.INTERFACE : wanted;
         if (!Container.isInterfaceName(name)) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "invalid interface name: " + name,
                     "use letters, digits and _.-, at most 15, as in eth1; lo is reserved");
         }
@@ -433,7 +433,7 @@ public final class Attachments implements AddressPool, Feature {
 
     private static Path netns(String text) throws RefusedException {
         if (!text.startsWith("/") || text.indexOf('\0') >= 0) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "not the path of a network namespace: " + text,
                     "give an absolute path such as /run/netns/NAME or /proc/PID/ns/net");
         }
@@ -454,13 +454,13 @@ public final class Attachments implements AddressPool, Feature {
         }
         Diagnosis conflict = tunnelConflict();
         if (conflict != null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the tunnel is not up, because " + conflict.cause(), conflict.remedy());
         }
         if (!hasStarted()) {
             List<Diagnosis> problems = reconciler.problems();
             String reason = problems.isEmpty() ? "" : " (" + problems.getFirst().line() + ")";
-            throw Refusal.of("the tunnel is not up yet" + reason, "try again");
+            throw RefusedException.of("the tunnel is not up yet" + reason, "try again");
         }
     }
 

@@ -18,7 +18,7 @@ import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
 import warren.agent.tunnel.Launcher;
 import warren.cluster.node.ClusterDescriptor;
-import warren.control.api.CniDetail;
+import warren.control.CniSetup;
 import warren.control.api.Diagnosis;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
@@ -107,16 +107,16 @@ public final class CniEngine implements Feature {
                 .withCommand("warren cni enable");
     }
 
-    private Outcome<CniDetail> enable() throws IOException {
+    private Outcome<CniSetup> enable() throws IOException {
         boolean complete = files.isCniEnabled() && installationProblem() == null;
         files.enableCni(true);
         return new Outcome<>(installation.install(plugin()), !complete);
     }
 
-    private Outcome<CniDetail> disable() throws IOException {
+    private Outcome<CniSetup> disable() throws IOException {
         network.requireUnused();
         boolean enabled = files.isCniEnabled();
-        CniDetail removed = installation.remove();
+        CniSetup removed = installation.remove();
         files.enableCni(false);
         return new Outcome<>(removed, enabled);
     }
@@ -129,7 +129,7 @@ public final class CniEngine implements Feature {
     /// Removes the plugin and its configuration, and keeps the setting.
     public static void uninstall(NodeFiles files) throws IOException {
         if (files.isCniEnabled()) {
-            CniDetail _ = new CniInstallation(Path.of("/")).remove();
+            CniSetup _ = new CniInstallation(Path.of("/")).remove();
         }
     }
 }

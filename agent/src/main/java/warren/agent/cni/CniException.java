@@ -2,7 +2,7 @@
 package warren.agent.cni;
 
 import org.jspecify.annotations.Nullable;
-import warren.control.Problem;
+import warren.control.api.Diagnosis;
 
 /// An error to return to the container runtime.
 final class CniException extends Exception {
@@ -41,8 +41,8 @@ final class CniException extends Exception {
         this.details = details;
     }
 
-    CniException(Code code, Problem problem) {
-        this(code, problem.error(), problem.hint());
+    CniException(Code code, Diagnosis problem) {
+        this(code, problem.cause(), problem.remedies().isEmpty() ? null : problem.remedy());
     }
 
     Code code() {

@@ -9,9 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.cni.NetworkFile.Chained;
-import warren.agent.problem.Refusal;
 import warren.control.CniSetup;
-import warren.control.api.CniDetail;
+import warren.control.RefusedException;
 
 /// Installs the files that container runtimes look for: a network configuration, and the plugins
 /// that it names. Netavark needs only the plugin.
@@ -37,14 +36,15 @@ final class CniInstallation {
     /// Installs or updates the plugin, and its configuration unless that has been edited.
     ///
     /// @param launcher the plugin's executable, see `packaging/cni`
-    CniDetail install(Path launcher) throws IOException {
+    CniSetup install(Path launcher) throws IOException {
         if (!Files.isExecutable(launcher)) {
-            throw Refusal.of("there is no CNI plugin at " + launcher, "install Warren again");
+            throw RefusedException.of(
+                    "there is no CNI plugin at " + launcher, "install Warren again");
         }
         try {
             List<String> _ = PluginVersions.of(launcher);
         } catch (IOException e) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the CNI plugin, a Perl script, does not start: " + e.getMessage(),
                     "install /usr/bin/perl; on Fedora and RHEL: dnf install perl-interpreter");
         }
@@ -65,10 +65,8 @@ final class CniInstallation {
         }
         Path file = configurations.install(NetworkFile.text(version(present), present));
         Path first = Objects.requireNonNullElse(configurations.first(), file);
-        return new CniDetail(
-                new CniSetup(NAME, onHost(file), missing),
-                configurations.isEdited(file),
-                onHost(first));
+        return new CniSetup(
+                NAME, onHost(file), missing, configurations.isEdited(file), onHost(first));
     }
 
     private String onHost(Path file) {
@@ -104,13 +102,14 @@ final class CniInstallation {
     }
 
     /// Removes what [#install] created. See [ConfigurationDirectory#remove] for an edited file.
-    CniDetail remove() throws IOException {
+    CniSetup remove() throws IOException {
         Path aside = configurations.remove();
         Files.deleteIfExists(root.resolve(NETAVARK).resolve(NAME));
         directories.unlink();
-        return new CniDetail(
-                new CniSetup(
-                        NAME, onHost(aside == null ? configurations.newFile() : aside), List.of()),
+        return new CniSetup(
+                NAME,
+                onHost(aside == null ? configurations.newFile() : aside),
+                List.of(),
                 aside != null,
                 null);
     }

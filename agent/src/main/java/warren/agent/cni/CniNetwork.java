@@ -17,7 +17,6 @@ import warren.agent.container.Container;
 import warren.agent.container.ContainerLink;
 import warren.agent.member.NetworkReplica;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterDescriptor;
@@ -49,7 +48,7 @@ public record CniNetwork(
     void requireUnused() throws IOException {
         long count = attachments.all().stream().filter(Container::isCni).count();
         if (count > 0) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "containers are still attached through CNI: " + count,
                     "stop them first; `warren status` lists them");
         }
@@ -161,8 +160,7 @@ public record CniNetwork(
         try {
             attachments.requireNamespace(netns);
         } catch (RefusedException e) {
-            throw new CniException(
-                    Code.VARIABLES, "CNI_NETNS: " + e.problem().error(), e.problem().hint());
+            throw new CniException(Code.VARIABLES, e.withContext("CNI_NETNS: ").problem());
         }
     }
 

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
-import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.RuntimeBackup;
 import warren.agent.store.SavedNode;
 import warren.agent.store.StateDirectory;
 import warren.agent.store.StateProblems;
 import warren.cluster.address.AddressPlan;
+import warren.control.api.ProblemException;
 import warren.control.text.NameList;
 import warren.linux.route.Link;
 

@@ -23,7 +23,6 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.Refusal;
 import warren.agent.store.StateDirectory;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
@@ -251,7 +250,7 @@ public final class Containers {
             long nowNanos)
             throws IOException {
         if (!Container.isName(name)) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "invalid container name: " + name,
                     "use letters, digits and _./:-, at most 255");
         }
@@ -376,7 +375,7 @@ public final class Containers {
     public Container handOver(String name, Path netns, int mtu) throws IOException {
         IpAddress address = plan.allocations().get(name);
         if (address == null) {
-            throw Refusal.of("no address is reserved for " + name, null);
+            throw RefusedException.of("no address is reserved for " + name, null);
         }
         Container present = attached.get(name);
         if (present != null) {
@@ -421,7 +420,8 @@ public final class Containers {
     }
 
     private static RefusedException attachedOtherwise(Container present, String how) {
-        return Refusal.of("container " + present.name() + " is attached " + how, "detach it first");
+        return RefusedException.of(
+                "container " + present.name() + " is attached " + how, "detach it first");
     }
 
     /// Attaches a container with its reserved address. If that fails, the address is freed. Refuses

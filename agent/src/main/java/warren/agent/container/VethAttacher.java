@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
-import warren.agent.problem.Refusal;
+import warren.control.RefusedException;
 import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
@@ -61,13 +61,13 @@ public final class VethAttacher implements Attacher {
         try (NetworkNamespace namespace = NetworkNamespace.open(netns);
                 NetworkNamespace own = NetworkNamespace.current()) {
             if (namespace.id().equals(own.id())) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         netns + " is the node's own network namespace",
                         "specify the container's namespace");
             }
             return namespace.id();
         } catch (NamespaceException e) {
-            throw Refusal.of(String.valueOf(e.getMessage()), null);
+            throw RefusedException.of(String.valueOf(e.getMessage()), null);
         }
     }
 
@@ -97,7 +97,7 @@ public final class VethAttacher implements Attacher {
 
     private static void requireFreeName(Rtnetlink inside, Container container) throws IOException {
         if (inside.link(container.interfaceName()) != null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     container.netns() + " already has an interface " + container.interfaceName(),
                     "if `warren containers` does not list it yet, choose another name with --ifname");
         }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
 import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
 import warren.net.IpAddress;
@@ -28,8 +27,8 @@ public final class DeviceProblems {
     }
 
     public static Diagnosis updateFailed(IOException failure) {
-        Diagnosis known = ProblemException.carriedBy(failure);
-        return known != null && ProblemCode.DEVICES_FAILED.matches(known)
+        Diagnosis known = Diagnosis.of(failure);
+        return ProblemCode.DEVICES_FAILED.matches(known)
                 ? known
                 : causedBy("cannot update the devices", failure);
     }
@@ -49,11 +48,11 @@ public final class DeviceProblems {
         Diagnosis effect =
                 ProblemCode.DEVICES_FAILED.of(
                         summary, "correct that error, and the agent retries automatically");
-        Diagnosis found = ProblemException.explain(effect, failure);
+        Diagnosis found = effect.causedBy(failure);
         List<Remedy> manual =
                 found.remedies().stream()
                         .map(it -> new Remedy(it.text(), it.command(), false))
                         .toList();
-        return new Diagnosis(found.code(), summary, found.evidence(), manual, null);
+        return found.withRemedies(manual);
     }
 }

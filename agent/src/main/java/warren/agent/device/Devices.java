@@ -15,11 +15,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Containers;
-import warren.agent.problem.ProblemException;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.node.NodeId;
+import warren.control.RefusedException;
+import warren.control.api.ProblemException;
 import warren.net.IpAddress;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -130,22 +130,22 @@ public final class Devices {
         }
         Device named = byName.get(name);
         if (named != null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "this node already has a device named " + named.name(),
                     "choose another name, or run `warren device remove " + named.name() + "`");
         }
         for (Device other : byName.values()) {
             if (other.publicKey().equals(publicKey)) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         "device " + other.name() + " already has this public key",
                         "give each device its own key");
             }
         }
         if (publicKey.equals(new X25519().publicKey(key))) {
-            throw Refusal.of("that is the gateway's public key", "give the device's own");
+            throw RefusedException.of("that is the gateway's public key", "give the device's own");
         }
         if (byName.size() >= MAX) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "this node has " + MAX + " devices, the most it can have",
                     "remove one, or add this one on another node");
         }
@@ -169,7 +169,7 @@ public final class Devices {
     public Device remove(String name) throws IOException {
         Device device = find(name);
         if (device == null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "this node has no device with that name",
                     "run `warren device list` on the device's gateway");
         }

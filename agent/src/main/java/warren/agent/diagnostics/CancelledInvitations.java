@@ -9,13 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.problem.Refusal;
+import warren.agent.diagnostics.remote.Request;
 import warren.cluster.join.InvitationId;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
-import warren.control.MalformedJsonException;
-import warren.control.MemberQuestion;
-import warren.control.Message;
 import warren.control.RefusedException;
 import warren.control.api.CancellationReport;
 import warren.control.api.CancelledInvitation;
@@ -29,8 +26,9 @@ record CancelledInvitations(
     private static final int MAX_PER_NODE = 64;
 
     CancellationReport collect(String evictedId) throws RefusedException {
-        List<CancelledInvitation> all = new ArrayList<>(local.apply(nodeId(evictedId)));
-        var request = MemberQuestion.about(MemberQuestion.Ask.INVITATIONS, evictedId, null);
+        NodeId evicted = nodeId(evictedId);
+        List<CancelledInvitation> all = new ArrayList<>(local.apply(evicted));
+        var request = new Request.Invitations(evicted);
         List<Member> members = client.gossip().view().alive();
         Set<NodeId> answered = new HashSet<>();
         for (var response : client.requestAll(members, request, DiagnosticClient.REQUEST_TIMEOUT)) {
@@ -40,19 +38,17 @@ record CancelledInvitations(
         return new CancellationReport(
                 all,
                 client.gossip().view().listed().stream()
-                        .filter(
-                                it ->
-                                        !answered.contains(it.id())
-                                                && !it.id().toString().equals(evictedId))
+                        .filter(it -> !answered.contains(it.id()) && !it.id().equals(evicted))
                         .map(it -> it.record().name())
                         .sorted()
                         .toList());
     }
 
     /// A member's text reaches the terminal, so it must have the expected form.
-    private static List<CancelledInvitation> parse(DiagnosticClient.Response response) {
+    private static List<CancelledInvitation> parse(
+            DiagnosticClient.Response<List<CancelledInvitation>> response) {
         try {
-            return Message.readList(CancelledInvitation.class, response.json()).stream()
+            return response.body().stream()
                     .limit(MAX_PER_NODE)
                     .map(
                             it ->
@@ -62,21 +58,21 @@ record CancelledInvitations(
                                             Instant.parse(it.expires()).toString(),
                                             it.remainingUses()))
                     .toList();
-        } catch (MalformedJsonException | IllegalArgumentException | DateTimeParseException _) {
+        } catch (IllegalArgumentException | DateTimeParseException _) {
             return List.of();
         }
     }
 
-    /// See [MemberQuestion.Ask#INVITATIONS].
-    List<CancelledInvitation> handle(String evictedId) throws RefusedException {
-        return local.apply(nodeId(evictedId)).stream().limit(MAX_PER_NODE).toList();
+    /// See [Request.Invitations].
+    List<CancelledInvitation> handle(NodeId evicted) {
+        return local.apply(evicted).stream().limit(MAX_PER_NODE).toList();
     }
 
     private static NodeId nodeId(String text) throws RefusedException {
         try {
             return NodeId.parse(text);
         } catch (IllegalArgumentException _) {
-            throw Refusal.of("node must be the full ID of the evicted node", null);
+            throw RefusedException.of("node must be the full ID of the evicted node", null);
         }
     }
 }

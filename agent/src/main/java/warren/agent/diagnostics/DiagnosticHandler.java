@@ -3,21 +3,22 @@ package warren.agent.diagnostics;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.doctor.JoinPortCheck;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.why.PathEndInspector;
 import warren.agent.diagnostics.why.PathExplainer;
 import warren.agent.diagnostics.why.Placements;
 import warren.agent.diagnostics.why.PortInspector;
 import warren.agent.host.DiagnosticDatagram;
-import warren.agent.problem.CheckResult;
+import warren.agent.map.NetworkMap;
 import warren.cluster.node.Member;
+import warren.cluster.node.NodeId;
 import warren.control.ContainerStatus;
-import warren.control.MemberQuestion;
 import warren.control.Message;
+import warren.control.PathSide;
 import warren.net.IpAddress;
 
 /// Handles other members' diagnostic requests about this node's paths. Some requests send test
@@ -39,62 +40,44 @@ record DiagnosticHandler(
     /// @param from the sender's address, which the tunnel has authenticated
     /// @return null to send no response
     byte @Nullable [] handle(IpAddress from, byte[] json) throws IOException {
-        MemberQuestion request = Message.read(MemberQuestion.class, json);
-        if (client.map().get().memberAt(from) == null) {
+        NetworkMap map = client.map().get();
+        if (map.memberAt(from) == null) {
             return null;
         }
-        if (request.by() != null) {
-            Member other = client.find(request.by());
-            // Only SIDE is forwarded, because handling it causes no further request.
-            boolean allowed = request.ask() == MemberQuestion.Ask.SIDE;
-            return other == null || !allowed
-                    ? null
-                    : client.request(other, request.by(null), FORWARD_TIMEOUT);
-        }
-        String target = Objects.requireNonNullElse(request.target(), "");
-        return switch (request.ask()) {
-            case ECHO ->
+        return switch (Request.decode(json)) {
+            case Request.Echo _ ->
                     DiagnosticDatagram.padded(
                             new ContainerStatus("", inspector.hostAddress()).json(), json.length);
-            case WHY ->
-                    explainer
-                            .handle(
-                                    request.node().isEmpty() ? null : address(request.node()),
-                                    target)
+            case Request.Why(var source, var to) -> explainer.handle(source, to).json();
+            case Request.Locate(var name) -> placements.handle(name).json();
+            case Request.Side side -> side(side);
+            case Request.Ping(var node) -> ping.ping(member(node), null).json();
+            case Request.Paths(var columns) -> matrix.localRow(columns).json();
+            case Request.Access access -> ports.handle(access).json();
+            case Request.Rules(var addresses) -> Message.json(ruleList.handle(addresses));
+            case Request.Invitations(var evicted) -> Message.json(invitations.handle(evicted));
+            case Request.Knock(var node, var mayBeBehindNat) ->
+                    joinPort.connectTo(member(node), mayBeBehindNat)
+                            .toMessage(map.own().name())
                             .json();
-            case PLACEMENT -> placements.handle(target).json();
-            case SIDE -> {
-                Member peer = client.find(request.node());
-                yield peer == null ? null : side(peer, request.target());
-            }
-            case PING -> {
-                Member peer = client.find(request.node());
-                yield peer == null ? null : ping.ping(peer, null).json();
-            }
-            case PATHS -> matrix.handle(target).json();
-            case ACCESS -> ports.handle(request.node(), target).json();
-            case RULES -> Message.json(ruleList.handle(target));
-            case INVITATIONS -> Message.json(invitations.handle(request.node()));
-            case KNOCK -> {
-                Member peer = client.find(request.node());
-                yield peer == null ? null : encode(joinPort.connectTo(peer, target));
-            }
         };
     }
 
-    private byte[] encode(CheckResult result) {
-        return Steps.encode(client.map().get().own().name(), result).json();
+    /// Only this request can be forwarded, because handling it causes no further request.
+    private byte @Nullable [] side(Request.Side request) throws IOException {
+        NodeId forwardTo = request.forwardTo();
+        PathSide side =
+                forwardTo == null
+                        ? inspector.check(member(request.node()), request.target())
+                        : client.request(
+                                member(forwardTo),
+                                new Request.Side(request.node(), request.target(), null),
+                                FORWARD_TIMEOUT);
+        return side == null ? null : side.json();
     }
 
-    private byte[] side(Member peer, @Nullable String target) throws IOException {
-        return Steps.encode(inspector.check(peer, target == null ? null : address(target))).json();
-    }
-
-    private static IpAddress address(String text) throws IOException {
-        try {
-            return IpAddress.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("not an address", e);
-        }
+    private Member member(NodeId id) throws IOException {
+        return Optional.ofNullable(client.map().get().member(id))
+                .orElseThrow(() -> new IOException("unknown node " + id));
     }
 }

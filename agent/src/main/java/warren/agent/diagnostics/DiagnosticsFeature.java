@@ -40,8 +40,8 @@ import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
 import warren.agent.websocket.EntryDialing;
 import warren.cluster.node.NodeId;
+import warren.control.DoctorResult;
 import warren.control.api.CancelledInvitation;
-import warren.control.api.DoctorDetail;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
 
@@ -148,7 +148,7 @@ public final class DiagnosticsFeature implements Feature {
     }
 
     /// Checks this machine against the network requirements.
-    public DoctorDetail doctor() {
+    public DoctorResult doctor() {
         return doctor.run();
     }
 }

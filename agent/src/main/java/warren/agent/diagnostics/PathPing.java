@@ -10,6 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.status.PathFaults;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.diagnostics.status.StatusReport;
@@ -19,17 +20,11 @@ import warren.agent.host.Host;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
-import warren.control.MalformedJsonException;
-import warren.control.MemberQuestion;
-import warren.control.MemberQuestion.Ask;
-import warren.control.Message;
 import warren.control.PingReport;
+import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
-import warren.control.api.PathInfo;
-import warren.control.api.PingDetail;
 import warren.net.IpAddress;
 
 /// Measures the latency of the path to a node and of both legs of a relayed path. Thread-safe.
@@ -51,16 +46,16 @@ record PathPing(
     private static final Duration DEADLINE = Duration.ofSeconds(17);
 
     /// Measures the path to a node, or to a container there.
-    PingDetail ping(String wanted) throws IOException {
+    PingReport ping(String wanted) throws IOException {
         Target target = targets.resolve(wanted);
         if (target.node() == null) {
-            throw Refusal.of("that is on the local node", null);
+            throw RefusedException.of("that is on the local node", null);
         }
         return ping(target.node(), target.address());
     }
 
     /// @param container an address on the peer; null for the peer itself
-    PingDetail ping(Member peer, @Nullable IpAddress container) {
+    PingReport ping(Member peer, @Nullable IpAddress container) {
         long startNanos = host.nanoTime();
         PeerSummary summary = report.peer(peer);
         NetworkMap now = map.get();
@@ -90,25 +85,18 @@ record PathPing(
         List<PingReport.Hop> hops = new ArrayList<>(List.of(whole));
         hops.addAll(
                 AsyncResult.collect(host, legs, DEADLINE.minusNanos(host.nanoTime() - startNanos)));
-        PathInfo path = summary.pathInfo(now);
-        return new PingDetail(
-                new PingReport(name, path.text(), summary.endpoint(), mtu, hops), path, advice);
+
+        return new PingReport(name, summary.endpoint(), mtu, hops, summary.pathInfo(now), advice);
     }
 
     /// @param expected how long the relay may need for its pings
     private PingReport.@Nullable Hop behind(Member relay, Member peer, Duration expected) {
-        MemberQuestion request = MemberQuestion.about(Ask.PING, peer.id().toString(), null);
-        byte[] response =
-                client.request(relay, request, DiagnosticClient.REQUEST_TIMEOUT.plus(expected));
-        try {
-            return response == null
-                    ? null
-                    : Message.read(PingReport.class, response).hops().stream()
-                            .findFirst()
-                            .orElse(null);
-        } catch (MalformedJsonException _) {
-            return null;
-        }
+        PingReport report =
+                client.request(
+                        relay,
+                        new Request.Ping(peer.id()),
+                        DiagnosticClient.REQUEST_TIMEOUT.plus(expected));
+        return report == null || report.hops().isEmpty() ? null : report.hops().getFirst();
     }
 
     private PingReport.Hop hop(Member peer, @Nullable IpAddress container) {

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.Request;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
@@ -20,9 +20,6 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.ContainerRule;
-import warren.control.MalformedJsonException;
-import warren.control.MemberQuestion;
-import warren.control.Message;
 import warren.net.IpAddress;
 
 /// Collects the access rules of all containers. Gossip only says which containers have a rule, so
@@ -63,9 +60,7 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
         var pages = addresses.stream().map(String::valueOf).gather(Gatherers.windowFixed(PAGE));
         for (List<String> page : pages.toList()) {
             List<ContainerRule> found =
-                    (responds && host.nanoTime() - deadlineNanos < 0)
-                            ? request(node, String.join(",", page))
-                            : null;
+                    (responds && host.nanoTime() - deadlineNanos < 0) ? request(node, page) : null;
             responds = found != null;
             if (found == null) {
                 page.forEach(it -> all.add(new ContainerRule(node.toString(), it, null)));
@@ -79,26 +74,20 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
         return all;
     }
 
-    private @Nullable List<ContainerRule> request(NodeId node, String addresses) {
+    private @Nullable List<ContainerRule> request(NodeId node, List<String> addresses) {
         if (node.equals(map.get().own().id())) {
             return handle(addresses);
         }
         Member member = map.get().member(node);
-        if (member == null || member.state() == MemberState.DEAD) {
-            return null;
-        }
-        MemberQuestion request = MemberQuestion.about(MemberQuestion.Ask.RULES, "", addresses);
-        byte[] response = client.request(member, request, DiagnosticClient.REQUEST_TIMEOUT);
-        try {
-            return response == null ? null : Message.readList(ContainerRule.class, response);
-        } catch (MalformedJsonException _) {
-            return null;
-        }
+        return member == null || member.state() == MemberState.DEAD
+                ? null
+                : client.request(
+                        member, new Request.Rules(addresses), DiagnosticClient.REQUEST_TIMEOUT);
     }
 
-    /// See [MemberQuestion.Ask#RULES].
-    List<ContainerRule> handle(String addresses) {
-        List<String> wanted = Stream.of(addresses.split(",", PAGE + 1)).limit(PAGE).toList();
+    /// See [Request.Rules].
+    List<ContainerRule> handle(List<String> addresses) {
+        List<String> wanted = addresses.stream().limit(PAGE).toList();
         String self = map.get().own().id().toString();
         return map.get().local().containers().stream()
                 .filter(it -> it.rule() != null && wanted.contains(it.address().toString()))

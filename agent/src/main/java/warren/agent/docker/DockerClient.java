@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.json.JsonMapper;
-import warren.agent.problem.Refusal;
 import warren.agent.share.ShareLabel;
 import warren.control.RefusedException;
 import warren.control.http.UnixHttp;
@@ -55,7 +54,7 @@ final class DockerClient implements DockerApi {
             return DEFAULT_SOCKET;
         }
         if (!dockerHost.startsWith(UNIX + "/")) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the agent's DOCKER_HOST is not a unix:///PATH address",
                     "Warren needs the local daemon: set docker-socket and restart the agent");
         }
@@ -198,7 +197,7 @@ final class DockerClient implements DockerApi {
             return new UnixHttp(socket, TIMEOUT);
         } catch (IOException e) {
             RefusedException refused =
-                    Refusal.of(
+                    RefusedException.of(
                             "cannot connect to Docker at " + socket,
                             "start Docker, or set docker-socket and restart the agent, which does not see your shell's DOCKER_HOST");
             refused.addSuppressed(e);

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import warren.agent.member.NetworkReplica;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.ClusterDescriptor;
 import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
@@ -150,7 +149,7 @@ final class DockerNetworks {
     }
 
     private static RefusedException cannotRemove(String why) {
-        return Refusal.of(
+        return RefusedException.of(
                 "cannot remove a Docker network: " + why,
                 "stop the containers on it, or disconnect them");
     }

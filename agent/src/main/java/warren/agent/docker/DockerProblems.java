@@ -4,11 +4,9 @@ package warren.agent.docker;
 import java.io.IOException;
 import java.nio.file.Path;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 import warren.net.IpPrefix;
 
@@ -27,7 +25,7 @@ final class DockerProblems {
     static Diagnosis unreachable(IOException failure) {
         return ProblemCode.DOCKER_DOWN
                 .of("Docker is running, but the agent cannot use its API")
-                .because(Refusal.detail(failure).summary())
+                .because(Diagnosis.of(failure).summary())
                 .because(
                         "new Docker containers get no names in DNS, and accept no connections unless they have the option warren.allow")
                 .fix(
@@ -102,7 +100,7 @@ final class DockerProblems {
     }
 
     static Diagnosis cannotUpdate(IOException failure) {
-        RefusalDetail reason = Refusal.detail(failure);
+        Diagnosis reason = Diagnosis.of(failure);
         Diagnosis problem =
                 ProblemCode.DOCKER_NETWORK_FAILED
                         .of("cannot update Warren's networks in Docker")
@@ -116,9 +114,9 @@ final class DockerProblems {
     }
 
     static RefusedException otherDriver(String network) {
-        return RefusalDetail.of("another driver already has a Docker network named " + network)
+        return Diagnosis.of("another driver already has a Docker network named " + network)
                 .fix("remove that network", "docker network rm " + network)
-                .exception();
+                .refusal();
     }
 
     static Diagnosis cannotCreate(String network, String reply) {

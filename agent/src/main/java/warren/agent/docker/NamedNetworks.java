@@ -15,7 +15,6 @@ import warren.agent.feature.Registry;
 import warren.agent.host.Host;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.NetworkReplica;
-import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.node.Member;
@@ -77,7 +76,7 @@ public final class NamedNetworks implements Feature {
             replica.define(name, usage.choose(request), request.internal());
         } else if (existing.internal() != request.internal()
                 || (requested != 0 && requested != existing.subnet())) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "network " + name + " exists with other options",
                     "it has --subnet "
                             + existing.prefix(overlay)
@@ -88,7 +87,7 @@ public final class NamedNetworks implements Feature {
         NetworkReport.Network created = describe(find(name));
         String problem = created.problem();
         if (problem != null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "network " + name + " is defined, but not usable on this node", problem);
         }
         return new Outcome<>(report(List.of(created)), !(before instanceof Definition));
@@ -98,7 +97,7 @@ public final class NamedNetworks implements Feature {
     private void refuseOtherCase(String name) throws RefusedException {
         for (Definition other : replica.table().definitions()) {
             if (other.name().equalsIgnoreCase(name)) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         name + " differs only in case from network " + other.name(),
                         "choose another name");
             }
@@ -120,7 +119,7 @@ public final class NamedNetworks implements Feature {
         List<String> users = usage.nodesWithContainers(network.subnet());
         // After a conflict, the containers on the subnet may belong to the other network.
         if (!users.isEmpty() && usage.table().conflict(network) == null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "network " + name + " has containers or devices on " + String.join(", ", users),
                     "stop, disconnect or remove them; if a node is gone for good, run `warren forget NODE`");
         }
@@ -140,7 +139,7 @@ public final class NamedNetworks implements Feature {
 
     private static String validName(NetworkRequest request) throws RefusedException {
         if (!NetworkEntry.isName(request.name())) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the network name is invalid or reserved",
                     "use up to 63 letters and digits, with dots, dashes or underscores between them");
         }
@@ -151,7 +150,7 @@ public final class NamedNetworks implements Feature {
         if (replica.table().get(name) instanceof Definition network) {
             return network;
         }
-        throw Refusal.of("there is no network named " + name, "see `warren network list`");
+        throw RefusedException.of("there is no network named " + name, "see `warren network list`");
     }
 
     /// Waits for the first sync after a start, so that decisions are not based on stale data.

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
-import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
 import warren.cluster.network.NetworkTable;
@@ -44,11 +43,12 @@ record SubnetUsage(
         if (requested == 0) {
             String hint = "remove a network, or reuse the subnet of a removed one with --subnet";
             return table.pick(request.name(), subnet -> user(subnet) == null && !isClaimed(subnet))
-                    .orElseThrow(() -> Refusal.of("all isolated subnets are in use", hint));
+                    .orElseThrow(
+                            () -> RefusedException.of("all isolated subnets are in use", hint));
         }
         String user = user(requested);
         if (user != null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     request.subnet() + " is used by " + user, "omit --subnet to get a free one");
         }
         return requested;
@@ -59,7 +59,7 @@ record SubnetUsage(
         String subnet = request.subnet();
         int number = subnet == null ? 0 : overlay.isolatedNumber(subnet);
         if (overlay.separate() == null || (subnet != null && number == 0)) {
-            throw Refusal.of("no such isolated subnet", overlay.networks());
+            throw RefusedException.of("no such isolated subnet", overlay.networks());
         }
         return number;
     }
@@ -70,7 +70,7 @@ record SubnetUsage(
                 || (requested != 0 && requested != network.subnet())
                 || network.internal() != internal
                 || table.owner(network.subnet()) != null) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "Docker has a different network named " + network.name(),
                     "choose another name, or remove it with: docker network rm " + network.name());
         }

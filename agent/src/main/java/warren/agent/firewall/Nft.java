@@ -3,8 +3,8 @@ package warren.agent.firewall;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import warren.agent.problem.ProblemException;
 import warren.agent.process.Tool;
+import warren.control.api.ProblemException;
 import warren.linux.namespace.NetworkNamespace;
 
 /// The program `nft`, run in the calling thread's network namespace.

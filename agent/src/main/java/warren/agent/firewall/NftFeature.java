@@ -7,8 +7,8 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import warren.agent.problem.ProblemException;
 import warren.agent.process.Tool;
+import warren.control.api.ProblemException;
 
 /// An optional part of the kernel's nftables. The ruleset works without each of them.
 public enum NftFeature {

@@ -3,7 +3,6 @@ package warren.agent.firewall;
 
 import java.io.IOException;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
 import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
 
@@ -15,9 +14,10 @@ public final class RulesetProblems {
     private RulesetProblems() {}
 
     public static Diagnosis notLoaded(IOException failure) {
-        return ProblemException.explain(
-                ProblemCode.RULESET_FAILED.of("cannot load the nftables ruleset").fix(TRY_NFT),
-                failure);
+        return ProblemCode.RULESET_FAILED
+                .of("cannot load the nftables ruleset")
+                .fix(TRY_NFT)
+                .causedBy(failure);
     }
 
     /// No earlier ruleset is in force either.
@@ -31,7 +31,7 @@ public final class RulesetProblems {
                         .of("the previous nftables ruleset stays in use")
                         .because("new containers cannot be attached, and path discovery may fail")
                         .fix(TRY_NFT);
-        return ProblemException.explain(effect, failure);
+        return effect.causedBy(failure);
     }
 
     static Diagnosis nftMissing() {

@@ -17,7 +17,7 @@ public final class DiagnosticDatagram {
     private static final byte REQUEST = 1;
     private static final byte RESPONSE = 2;
     private static final byte[] ECHO =
-            MemberQuestion.about(MemberQuestion.Ask.ECHO, "", null).json();
+            new MemberQuestion(MemberQuestion.Ask.ECHO, "", null, null).json();
 
     private DiagnosticDatagram() {}
 

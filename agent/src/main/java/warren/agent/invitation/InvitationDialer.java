@@ -15,7 +15,6 @@ import warren.agent.feature.NodeCore;
 import warren.agent.host.Host;
 import warren.agent.join.JoinDialer;
 import warren.agent.map.EndpointInput;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.join.InvitationId;
@@ -81,7 +80,7 @@ public final class InvitationDialer {
         try {
             target = HostPort.parse(UserText.value(text), core.config().joinPort());
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "invalid --dial: " + e.getMessage(), "write HOST[:PORT], without a user name");
         }
         EndpointInput.refuseOverlay(target, core.cluster());

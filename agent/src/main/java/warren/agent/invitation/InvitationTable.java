@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.Redemption;
 import warren.cluster.node.NodeId;
+import warren.control.RefusedException;
 
 /// The issued invitations and their expiry, backed by the `invitations` file. Not thread-safe.
 final class InvitationTable {
@@ -74,7 +74,8 @@ final class InvitationTable {
             next.stream().filter(it -> it.denial() != null).findFirst().ifPresent(next::remove);
         }
         if (next.size() >= MAX_ENTRIES) {
-            throw Refusal.of("this node has " + MAX_ENTRIES + " open invitations", "revoke some");
+            throw RefusedException.of(
+                    "this node has " + MAX_ENTRIES + " open invitations", "revoke some");
         }
         next.add(entry);
         save(next);

@@ -19,7 +19,6 @@ import warren.agent.join.Rejoiner;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.Keyring;
 import warren.agent.metrics.Scrape;
-import warren.agent.problem.Refusal;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
@@ -38,7 +37,6 @@ import warren.control.RevokeRequest;
 import warren.control.api.CancelledInvitation;
 import warren.control.api.Diagnosis;
 import warren.control.api.DialRequest;
-import warren.control.api.InvitationDetail;
 import warren.control.api.Routes;
 
 /// Issues invitations and decides who may redeem them. One lock serialises all decisions.
@@ -70,9 +68,7 @@ public final class Invitations implements InvitationIssuer, Feature {
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.INVITATIONS, _ -> list());
-        registry.addRoute(
-                Routes.CREATE_INVITATION,
-                request -> new InvitationDetail(create(request, null), natWarning()));
+        registry.addRoute(Routes.CREATE_INVITATION, request -> create(request, null));
         registry.addRoute(Routes.CREATE_DIALED_INVITATION, this::createDialed);
         registry.addRoute(Routes.INVITATION_DIALS, _ -> dialer.status());
         registry.addRoute(Routes.REVOKE_INVITATION, this::revoke);
@@ -80,11 +76,11 @@ public final class Invitations implements InvitationIssuer, Feature {
         registry.addMetrics(this::addMetrics);
     }
 
-    private InvitationDetail createDialed(DialRequest request) throws IOException {
+    private NewInvitation createDialed(DialRequest request) throws IOException {
         HostPort target = dialer.parseTarget(request.dial());
         NewInvitation created = create(new InviteRequest(request.ttlSeconds(), 1), target);
         dialHolders();
-        return new InvitationDetail(created, List.of());
+        return created;
     }
 
     /// An operator who has configured an endpoint or an entry point has made this node reachable.
@@ -130,23 +126,28 @@ public final class Invitations implements InvitationIssuer, Feature {
                 id,
                 expires,
                 String.valueOf(uses));
-        return new NewInvitation(invitation.encode(), id.toString(), expires, uses);
+        return new NewInvitation(
+                invitation.encode(),
+                id.toString(),
+                expires,
+                uses,
+                target == null ? natWarning() : List.of());
     }
 
     /// @throws RefusedException if no node could join through this one
     private List<HostPort> joinAddresses() throws RefusedException {
         Diagnosis excluded = core.rejoiner().exclusion();
         if (excluded != null) {
-            throw Refusal.withContext("cannot invite: ", excluded);
+            throw excluded.refusal().withContext("cannot invite: ");
         }
         if (!gossip.pendingPeers().isEmpty()) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "cannot invite: " + Redemption.Denied.MIGRATING.message(),
                     "`warren status` lists them");
         }
         List<HostPort> addresses = Rejoiner.addresses(gossip.view().own());
         if (addresses.isEmpty()) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "this node has no address that others could reach",
                     "run `warren invite` on another member");
         }
@@ -164,10 +165,10 @@ public final class Invitations implements InvitationIssuer, Feature {
         try {
             entry = table.find(InvitationId.parse(request.id()));
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(String.valueOf(e.getMessage()), hint);
+            throw RefusedException.of(String.valueOf(e.getMessage()), hint);
         }
         if (entry == null) {
-            throw Refusal.of("this node has no invitation " + request.id(), hint);
+            throw RefusedException.of("this node has no invitation " + request.id(), hint);
         }
         IssuedInvitation revoked = entry.close(Redemption.Denied.REVOKED);
         table.replace(revoked);
@@ -270,7 +271,7 @@ public final class Invitations implements InvitationIssuer, Feature {
 
     private static void requireRange(String field, long value, long max) throws RefusedException {
         if (value < 1 || value > max) {
-            throw Refusal.of(field + " must be from 1 to " + max, null);
+            throw RefusedException.of(field + " must be from 1 to " + max, null);
         }
     }
 }

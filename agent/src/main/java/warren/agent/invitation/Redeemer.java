@@ -13,7 +13,6 @@ import warren.agent.join.AddressSearch;
 import warren.agent.join.FailedDial;
 import warren.agent.join.JoinAddress;
 import warren.agent.join.JoinDialer;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.cluster.join.Invitation;
@@ -27,7 +26,7 @@ import warren.cluster.node.WireWriter;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.store.StateFiles;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
 
 /// Exchanges an invitation for a token at its issuer. Blocks the calling thread.
@@ -55,7 +54,7 @@ public final class Redeemer {
         try {
             return Invitation.parse(text);
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(String.valueOf(e.getMessage()), "copy the whole line again");
+            throw RefusedException.of(String.valueOf(e.getMessage()), "copy the whole line again");
         }
     }
 
@@ -176,6 +175,7 @@ public final class Redeemer {
     private static RefusedException refused(
             String error, @Nullable String hint, boolean retryable) {
         List<Remedy> remedies = hint == null ? List.of() : List.of(Remedy.of(hint));
-        return Refusal.ofJoin(RefusalDetail.of(error, List.of(), remedies, retryable));
+        return new RefusedException(Diagnosis.of(error).withRemedies(remedies), retryable)
+                .withContext("cannot join: ");
     }
 }

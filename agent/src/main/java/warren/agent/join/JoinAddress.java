@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
-import warren.agent.problem.Refusal;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.node.HostPort;
+import warren.control.RefusedException;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 import warren.websocket.ProxySettings;
@@ -77,7 +77,7 @@ public sealed interface JoinAddress {
             JoinConnection issuer =
                     host.awaitIssuer(port, Invitation.greeting(invitation), TIMEOUT, superseded);
             if (issuer == null && superseded.getAsBoolean()) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         "cannot join: another init, join or leave has replaced this join", null);
             }
             if (issuer == null) {

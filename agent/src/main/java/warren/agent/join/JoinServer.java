@@ -22,7 +22,6 @@ import warren.agent.host.JoinHandler;
 import warren.agent.host.JoinPort;
 import warren.agent.member.GossipLoop;
 import warren.agent.member.MemberListener;
-import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
@@ -41,8 +40,8 @@ import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.control.NodeRef;
+import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
-import warren.control.api.RefusalDetail;
 import warren.net.IpAddress;
 
 /// The member's side of join exchanges: decides which nodes may join and what they receive.
@@ -143,19 +142,19 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     public JoinToken token(List<HostPort> fallbacks) throws IOException {
         Diagnosis reason = exclusion.get();
         if (reason != null) {
-            throw Refusal.withContext("no token: ", reason);
+            throw reason.refusal().withContext("no token: ");
         }
         if (!gossip.pendingPeers().isEmpty()) {
-            throw Refusal.of("no token: " + MIGRATING, "`warren status` lists them");
+            throw RefusedException.of("no token: " + MIGRATING, "`warren status` lists them");
         }
         Set<HostPort> seeds = new LinkedHashSet<>(Rejoiner.addresses(gossip.view().own()));
         gossip.view().alive().forEach(member -> seeds.addAll(Rejoiner.addresses(member.record())));
         seeds.addAll(fallbacks);
         if (seeds.isEmpty()) {
-            throw RefusalDetail.of("this node has no address that others could reach")
+            throw Diagnosis.of("this node has no address that others could reach")
                     .fix("give this host an address")
                     .fix("advertise an address with `warren endpoint --set HOST`")
-                    .exception();
+                    .refusal();
         }
         secretFile.rotateIfRefused();
         return new JoinToken(

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.member.GossipLoop;
-import warren.agent.problem.Refusal;
 import warren.agent.store.SavedNode;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
@@ -89,7 +88,7 @@ public final class Rejoiner {
     public void requireMember() throws RefusedException {
         Diagnosis reason = exclusion();
         if (reason != null) {
-            throw Refusal.of(reason);
+            throw reason.refusal();
         }
     }
 

@@ -5,13 +5,12 @@ import java.io.IOException;
 import java.util.List;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
-import warren.agent.problem.Refusal;
 import warren.cluster.join.ClusterLookup;
 import warren.cluster.join.PresetSecret;
 import warren.cluster.node.ClusterId;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 
 /// The content of `--secret-file`, and the search for the cluster that it has created.
 public final class SecretFile {
@@ -19,17 +18,17 @@ public final class SecretFile {
 
     public static ClusterSecret parse(String text) throws RefusedException {
         if (text.matches("(?s)warren\\d+\\..*")) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the secret file holds an invitation or a token",
                     "pass it to `warren join` without --secret-file");
         }
         try {
             return PresetSecret.parse(text);
         } catch (IllegalArgumentException e) {
-            throw RefusalDetail.of(String.valueOf(e.getMessage()))
+            throw Diagnosis.of(String.valueOf(e.getMessage()))
                     .fix("if the cluster exists, copy the whole file again")
                     .fix("for a new cluster, generate a secret", "warren secret generate")
-                    .exception();
+                    .refusal();
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.OverlayNetwork;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.linux.route.Route;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -55,12 +55,12 @@ public record RangeCheck(
     /// Why the range cannot be used; null if it can.
     ///
     /// @param alternative tells the user how to get another range
-    public @Nullable RefusalDetail refusal(IpPrefix range, String alternative) {
+    public @Nullable Diagnosis refusal(IpPrefix range, String alternative) {
         String subject = "the overlay network " + range;
         HostNetwork host = new HostNetwork(snapshot);
         String needed = neededAddress(range, host);
         if (needed != null) {
-            return RefusalDetail.of(
+            return Diagnosis.of(
                             subject + " contains " + needed + ", which would become unreachable")
                     .fix(alternative);
         }
@@ -71,7 +71,7 @@ public record RangeCheck(
                         each.localPort() == SSH_PORT
                                 ? "SSH connection"
                                 : "TCP connection on local port " + each.localPort();
-                return RefusalDetail.of(
+                return Diagnosis.of(
                                 "%s contains %s, whose %s would be cut"
                                         .formatted(subject, each.remote(), kind))
                         .fix("close that connection, and use an address outside that range")
@@ -81,7 +81,7 @@ public record RangeCheck(
         Route route = allowOverlap ? null : host.overlap(range);
         return route == null
                 ? null
-                : RefusalDetail.of(subject + " overlaps this host's route " + host.describe(route))
+                : Diagnosis.of(subject + " overlaps this host's route " + host.describe(route))
                         .fix("if nothing else uses " + range + ", add `--allow-overlap`")
                         .fix("remove the route")
                         .fix(alternative);

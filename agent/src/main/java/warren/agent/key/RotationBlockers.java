@@ -10,7 +10,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.member.MembersView;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordBudget;
 import warren.cluster.store.PendingPeer;
@@ -79,7 +78,7 @@ final class RotationBlockers {
     }
 
     static Diagnosis failed(IOException failure) {
-        return ProblemException.explain(OVERDUE.fix(ProblemCode.CHECK_LOG), failure);
+        return OVERDUE.fix(ProblemCode.CHECK_LOG).causedBy(failure);
     }
 
     /// The blocker in one line, which does not call the rotation overdue.

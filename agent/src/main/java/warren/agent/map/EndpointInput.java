@@ -4,7 +4,6 @@ package warren.agent.map;
 import java.util.ArrayList;
 import java.util.List;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeAddress;
@@ -25,11 +24,13 @@ public final class EndpointInput {
                 refuseUnreachable(endpoint);
                 endpoints.add(endpoint);
             } catch (IllegalArgumentException e) {
-                throw Refusal.of("not an endpoint: " + e.getMessage(), "write HOST[:PORT]");
+                throw RefusedException.of(
+                        "not an endpoint: " + e.getMessage(), "write HOST[:PORT]");
             }
         }
         if (endpoints.size() > NodeContent.MAX_ENDPOINTS) {
-            throw Refusal.of("more than " + NodeContent.MAX_ENDPOINTS + " endpoints", null);
+            throw RefusedException.of(
+                    "more than " + NodeContent.MAX_ENDPOINTS + " endpoints", null);
         }
         return endpoints;
     }
@@ -39,14 +40,14 @@ public final class EndpointInput {
         if (endpoint.isLiteral()
                 && NodeAddress.inside(cluster).stream()
                         .anyMatch(it -> it.contains(endpoint.address()))) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     endpoint.host() + " is inside the overlay network", "use an underlay address");
         }
     }
 
     private static void refuseUnreachable(HostPort endpoint) throws RefusedException {
         if (endpoint.isLiteral() && HostNetwork.isLocal(endpoint.address().toInetAddress())) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "other machines cannot reach this node at " + endpoint.host(),
                     "use an underlay address, or let Warren detect the endpoints");
         }

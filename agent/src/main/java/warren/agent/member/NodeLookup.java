@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.DroppedMember;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -15,7 +14,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.store.PendingPeer;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.control.text.NameText;
 
 /// Finds the node that a user means by its name, its id, or an id prefix as shown by `warren
@@ -88,7 +87,7 @@ public final class NodeLookup {
 
     public static Member required(String wanted, @Nullable Member found) throws RefusedException {
         if (found == null) {
-            throw Refusal.of("no node named " + wanted, "see `warren peers`");
+            throw RefusedException.of("no node named " + wanted, "see `warren peers`");
         }
         return found;
     }
@@ -116,10 +115,10 @@ public final class NodeLookup {
         List<Member> found = listed.isEmpty() ? all : listed;
         boolean own = isLocal(wanted, view, same);
         if (own && found.isEmpty()) {
-            throw RefusalDetail.of("that is the local node")
+            throw Diagnosis.of("that is the local node")
                     .fix("leave the cluster", "warren leave")
                     .fix("evict this node from another node")
-                    .exception();
+                    .refusal();
         }
         if (found.isEmpty()) {
             return null;
@@ -169,7 +168,7 @@ public final class NodeLookup {
             String state = member.state().name().toLowerCase(Locale.ROOT);
             ids.add(member.id() + " (" + state + ")");
         }
-        return Refusal.of(
+        return RefusedException.of(
                 ids.size() + " nodes are called " + wanted + ": " + String.join(", ", ids),
                 "specify one by its ID");
     }

@@ -19,7 +19,6 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.ClusterContainer;
-import warren.control.api.ContainerDetail;
 import warren.net.IpAddress;
 
 /// Lists the cluster's containers from the names that gossip has delivered, without asking any
@@ -42,8 +41,8 @@ final class ContainerList {
     }
 
     /// Sorted by name, then by node.
-    List<ContainerDetail> of(LocalNames local, Map<NodeId, List<NamedAddress>> published) {
-        List<ContainerDetail> all = new ArrayList<>();
+    List<ClusterContainer> of(LocalNames local, Map<NodeId, List<NamedAddress>> published) {
+        List<ClusterContainer> all = new ArrayList<>();
         for (Container container : local.containers().values()) {
             String name = container.isUnnamed() ? "" : container.title();
             IpAddress address = container.address();
@@ -85,7 +84,7 @@ final class ContainerList {
                         }
                     });
         }
-        all.sort(Comparator.comparing(ContainerDetail::container, ORDER));
+        all.sort(ORDER);
         return all;
     }
 
@@ -94,7 +93,7 @@ final class ContainerList {
         return names.equals(List.of(NamedAddress.ofTitle(node.name())));
     }
 
-    private ContainerDetail remote(
+    private ClusterContainer remote(
             Member peer, IpAddress address, List<String> names, Readiness readiness) {
         boolean healthy = !names.contains(NameEncoding.UNHEALTHY);
         String state = state(names.contains(NameEncoding.STARTING), healthy);
@@ -115,7 +114,7 @@ final class ContainerList {
         return healthy ? "running" : "unhealthy";
     }
 
-    private ContainerDetail entry(
+    private ClusterContainer entry(
             String name,
             NodeRecord node,
             IpAddress address,
@@ -125,17 +124,15 @@ final class ContainerList {
         String network =
                 networkNames.computeIfAbsent(
                         map.cluster().network().around(address), it -> Names.title(it, networks));
-        var container =
-                new ClusterContainer(
-                        name,
-                        node.name(),
-                        node.id().toString(),
-                        network,
-                        address.toString(),
-                        state);
-        return state.equals(UNKNOWN)
-                ? new ContainerDetail(container, UNKNOWN, false)
-                : new ContainerDetail(
-                        container, readiness.label(), passes && readiness == Readiness.READY);
+        boolean known = !state.equals(UNKNOWN);
+        return new ClusterContainer(
+                name,
+                node.name(),
+                node.id().toString(),
+                network,
+                address.toString(),
+                state,
+                known ? readiness.label() : UNKNOWN,
+                known && passes && readiness == Readiness.READY);
     }
 }

@@ -38,7 +38,7 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
-import warren.control.api.ContainerDetail;
+import warren.control.ClusterContainer;
 import warren.control.api.Diagnosis;
 import warren.control.api.Routes;
 import warren.control.text.NameText;
@@ -279,7 +279,7 @@ public final class Names implements AutoCloseable, Feature {
         return named == null ? network.toString() : named.name();
     }
 
-    public List<ContainerDetail> containers() {
+    public List<ClusterContainer> containers() {
         return new ContainerList(map.get(), gossip.networks().table())
                 .of(local, gossip.names().all());
     }

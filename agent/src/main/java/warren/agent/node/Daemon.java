@@ -27,11 +27,10 @@ import warren.agent.metrics.MetricsListener;
 import warren.agent.metrics.Scrape;
 import warren.agent.migration.Migration;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
+import warren.control.DoctorResult;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
@@ -40,13 +39,10 @@ import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.api.BuildInfo;
 import warren.control.api.Diagnosis;
-import warren.control.api.DoctorDetail;
 import warren.control.api.Outcome;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Removal;
 import warren.control.api.Route;
 import warren.control.api.Routes;
-import warren.control.api.StatusDetail;
 import warren.control.api.WaitingJoins;
 
 /// The daemon behind the API. It is idle until told to init or join, and then runs the node, also
@@ -178,7 +174,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
                             .of("the node cannot start")
                             .because("the agent retries automatically")
                             .fix(ProblemCode.CHECK_LOG);
-            startFailed(ProblemException.finding(e, effect), e);
+            startFailed(effect.unlessKnown(e), e);
         } catch (RuntimeException e) {
             startFailed(crashed(e), e);
         } finally {
@@ -250,13 +246,13 @@ public final class Daemon implements AgentApi, AutoCloseable {
                     JoinedNode present = joined;
                     if (present != null) {
                         String cluster = present.membership().cluster();
-                        throw Refusal.of(
+                        throw RefusedException.of(
                                 "this machine is a node of cluster " + cluster + " already",
                                 "to create or join another cluster, run `warren leave` first");
                     }
                     Diagnosis reason = startProblem;
                     if (reason != null) {
-                        throw Refusal.of(reason);
+                        throw reason.refusal();
                     }
                     return make(creation);
                 });
@@ -339,15 +335,15 @@ public final class Daemon implements AgentApi, AutoCloseable {
         JoinedNode node = joined;
         Diagnosis reason = startProblem != null ? startProblem : stateProblem;
         if (node == null && reason != null) {
-            throw Refusal.of(reason);
+            throw reason.refusal();
         }
         if (node == null) {
-            throw RefusalDetail.of("this machine is not a node yet")
+            throw Diagnosis.of("this machine is not a node yet")
                     .fix("create a cluster, if this is the first node", "warren init")
                     .fix(
                             "join a cluster with an invitation from `warren invite` on a member",
                             "warren join -")
-                    .exception();
+                    .refusal();
         }
         return node;
     }
@@ -395,21 +391,21 @@ public final class Daemon implements AgentApi, AutoCloseable {
         return ended;
     }
 
-    StatusDetail status() {
+    Status status() {
         Diagnosis reason = startProblem;
         JoinedNode node = joined;
         if (node != null) {
             return node.status();
         }
         if (reason != null) {
-            return StatusDetail.of(Status.failed(reason.line()), withSettings(List.of(reason)));
+            return Status.withoutNode(Status.State.FAILED, withSettings(List.of(reason)));
         }
 
         List<Diagnosis> problems =
                 Stream.of(stateProblem, requests.joinProblem(), metricsListener.problem())
                         .flatMap(Stream::ofNullable)
                         .toList();
-        return StatusDetail.of(Status.uninitialised(List.of()), withSettings(problems));
+        return Status.withoutNode(Status.State.UNINITIALISED, withSettings(problems));
     }
 
     private List<Diagnosis> withSettings(List<Diagnosis> problems) {
@@ -422,7 +418,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
         return node != null ? node.metrics() : new Scrape(false, status().diagnoses());
     }
 
-    DoctorDetail doctor() throws IOException {
+    DoctorResult doctor() throws IOException {
         JoinedNode node = joined;
         return node != null
                 ? node.components().diagnostics.doctor()

@@ -12,7 +12,6 @@ import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.map.NetworkMap;
 import warren.agent.member.NodeLookup;
-import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -21,10 +20,10 @@ import warren.cluster.store.PendingPeer;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.api.Diagnosis;
 import warren.control.api.ForgetRequest;
 import warren.control.api.NodeList;
 import warren.control.api.Outcome;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Routes;
 
 /// Implements `warren forget`. Thread-safe.
@@ -58,10 +57,10 @@ record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
     private List<NodeRef> forgetMany(ForgetRequest request, boolean skipGone) throws IOException {
         Long seconds = request.deadForSeconds();
         if (request.nodes().isEmpty() == (seconds == null)) {
-            throw Refusal.of("give either nodes or deadForSeconds", null);
+            throw RefusedException.of("give either nodes or deadForSeconds", null);
         }
         if (seconds != null && seconds < 1) {
-            throw Refusal.of("deadForSeconds must be at least 1", null);
+            throw RefusedException.of("deadForSeconds must be at least 1", null);
         }
         return seconds == null ? forgetNamed(request.nodes(), skipGone) : forget(deadFor(seconds));
     }
@@ -89,7 +88,7 @@ record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
         }
         List<NodeRef> forgotten = forget(dead);
         if (forgotten.isEmpty() && !dead.isEmpty()) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     String.join(", ", dead.values())
                             + " answered just now, and only dead nodes can be forgotten",
                     null);
@@ -126,16 +125,16 @@ record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {
     private static RefusedException notDead(Member member) {
         String name = member.record().name();
         if (member.state() == MemberState.ALIVE) {
-            return RefusalDetail.of(name + " is alive, and only dead nodes can be forgotten")
+            return Diagnosis.of(name + " is alive, and only dead nodes can be forgotten")
                     .fix("on " + name + ", leave the cluster", "warren leave")
                     .fix(
                             "on this node, evict " + name + " permanently",
                             "warren evict " + member.id())
-                    .exception();
+                    .refusal();
         }
         return member.state() == MemberState.LEFT
-                ? Refusal.of(name + " has already left", null)
-                : Refusal.of(
+                ? RefusedException.of(name + " has already left", null)
+                : RefusedException.of(
                         name + " does not answer, but is not known to be dead yet",
                         "try again in ten seconds");
     }

@@ -22,11 +22,11 @@ import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.PortHolder;
 import warren.agent.kernel.Snapshot;
 import warren.agent.port.PortTable;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.RuntimeBackup;
 import warren.agent.store.StateProblems;
 import warren.agent.websocket.WebSocketService;
+import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
 import warren.linux.route.Link;
 
@@ -135,7 +135,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
             host.refuseTakenTunnelPort(port);
         } catch (SocketException e) {
             String reason = PortHolder.UDP.explain(e, port);
-            throw Refusal.of(
+            throw RefusedException.of(
                     "cannot use UDP " + port + " for the tunnel: " + reason,
                     "choose another port in " + AgentConfig.FILE);
         }

@@ -13,8 +13,8 @@ import warren.agent.peer.PublicAddresses;
 import warren.agent.problem.ProblemCode;
 import warren.agent.websocket.EntryDialing;
 import warren.cluster.join.JoinFailure;
+import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 import warren.net.IpAddress;
 
@@ -72,18 +72,21 @@ final class JoinCause {
     }
 
     /// @param own this host's underlay addresses
-    static RefusalDetail explain(
+    static RefusedException explain(
             JoinDialer.NotJoinedException failure, Credential credential, List<IpAddress> own) {
         JoinFailure reason = failure.reason();
         if (reason != null && failure.dials().isEmpty()) {
-            return denial(reason, credential, String.valueOf(failure.getMessage()));
+            boolean retryable =
+                    reason == JoinFailure.OUTDATED && credential == Credential.INVITATION;
+            return new RefusedException(
+                    denial(reason, credential, String.valueOf(failure.getMessage())), retryable);
         }
         List<FailedDial> dials =
                 failure.dials().stream()
                         .map(it -> it.seenFrom(own))
                         .sorted(Comparator.comparing(FailedDial::cause))
                         .toList();
-        return new JoinCause(dials, credential).report(reason == null);
+        return new RefusedException(new JoinCause(dials, credential).report(), reason == null);
     }
 
     /// What `status` reports during a join, which continues if its command is interrupted.
@@ -105,7 +108,7 @@ final class JoinCause {
     }
 
     /// The problem that `status` reports until the next join.
-    static Diagnosis lastJoin(RefusalDetail refusal) {
+    static Diagnosis lastJoin(Diagnosis refusal) {
         Diagnosis problem =
                 new Diagnosis(
                         ProblemCode.JOIN_FAILED.label(),
@@ -116,8 +119,8 @@ final class JoinCause {
         return refusal.remedies().isEmpty() ? problem.fix("fix that and join again") : problem;
     }
 
-    private static RefusalDetail denial(JoinFailure reason, Credential credential, String message) {
-        RefusalDetail denial = RefusalDetail.of(message);
+    private static Diagnosis denial(JoinFailure reason, Credential credential, String message) {
+        Diagnosis denial = Diagnosis.of(message);
         return switch (reason) {
             case WRONG_SECRET -> denial.fix(NEW_INVITATION);
             case WRONG_VERSION -> denial.fix("install the same release of Warren on both hosts");
@@ -125,11 +128,9 @@ final class JoinCause {
                     switch (credential) {
                         case TOKEN -> denial;
                         case INVITATION ->
-                                RefusalDetail.of("the secret was rotated meanwhile")
-                                        .fix("try again")
-                                        .asRetryable();
+                                Diagnosis.of("the secret was rotated meanwhile").fix("try again");
                         case SECRET_FILE ->
-                                RefusalDetail.of("the secret file admits no more nodes")
+                                Diagnosis.of("the secret file admits no more nodes")
                                         .because(
                                                 "the file has expired, the cluster has rotated its secret, or the member reports `second-cluster`")
                                         .fix(NEW_INVITATION);
@@ -138,7 +139,7 @@ final class JoinCause {
         };
     }
 
-    private RefusalDetail report(boolean retryable) {
+    private Diagnosis report() {
         List<Row> rows = dials.stream().filter(this::needsRemedy).map(this::row).toList();
         List<Remedy> remedies =
                 Stream.concat(
@@ -157,7 +158,7 @@ final class JoinCause {
                             + (credential == Credential.INVITATION ? "invitation" : "token")
                             + " holds only private addresses");
         }
-        return RefusalDetail.of(rows.getFirst().summary, evidence, remedies, retryable);
+        return new Diagnosis(Diagnosis.NO_CODE, rows.getFirst().summary, evidence, remedies, null);
     }
 
     /// One working address is enough. Once the member's host has answered, silence at another

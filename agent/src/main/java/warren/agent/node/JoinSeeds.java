@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.join.JoinAddress;
-import warren.agent.problem.Refusal;
 import warren.agent.websocket.EntryDialing;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.JoinToken;
@@ -36,7 +35,7 @@ record JoinSeeds(List<JoinAddress> addresses) {
     /// The address for a secret file, which lists none. The default port is this host's join port.
     static JoinSeeds only(@Nullable String via, AgentConfig config) throws RefusedException {
         if (via == null) {
-            throw Refusal.of("a secret file names no member", "add `--via HOST`");
+            throw RefusedException.of("a secret file names no member", "add `--via HOST`");
         }
         return of(via, config.joinPort(), List.of(), null, EntryDialing.proxies(config));
     }
@@ -49,7 +48,8 @@ record JoinSeeds(List<JoinAddress> addresses) {
             BooleanSupplier superseded)
             throws RefusedException {
         if (via != null) {
-            throw Refusal.of("the issuer of this invitation connects to this host", "omit --via");
+            throw RefusedException.of(
+                    "the issuer of this invitation connects to this host", "omit --via");
         }
         return new JoinSeeds(
                 List.of(new JoinAddress.Inbound(config.joinPort(), invitation.id(), superseded)));
@@ -80,7 +80,7 @@ record JoinSeeds(List<JoinAddress> addresses) {
                 }
             }
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "invalid --via: " + e.getMessage(),
                     "write HOST[:PORT], or the whole URL in the entry point's `warren status`");
         }

@@ -17,14 +17,12 @@ import warren.agent.host.Host;
 import warren.agent.join.JoinDialer;
 import warren.agent.kernel.Kernel;
 import warren.agent.metrics.Scrape;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.node.NodeRecord;
 import warren.control.Membership;
+import warren.control.Status;
 import warren.control.api.Diagnosis;
-import warren.control.api.RefusalDetail;
-import warren.control.api.StatusDetail;
 
 /// A running node that belongs to a cluster: starts and stops its components, and leaves the
 /// cluster. Thread-safe.
@@ -56,7 +54,7 @@ final class JoinedNode implements AutoCloseable {
         return components;
     }
 
-    StatusDetail status() {
+    Status status() {
         var health = components.diagnostics.health().assess();
         return components.report.status(health, components.dataPlane.keyRotation.status());
     }
@@ -186,21 +184,21 @@ final class JoinedNode implements AutoCloseable {
     boolean leave(boolean force) throws IOException {
         List<Container> attached = components.dataPlane.attachments.all();
         if (!attached.isEmpty() && !force) {
-            throw RefusalDetail.of(attached.size() + " container(s) still use this node")
+            throw Diagnosis.of(attached.size() + " container(s) still use this node")
                     .fix("stop them, and run `warren detach NAME` for those attached manually")
                     .fix("disconnect them and leave", "warren leave --force")
-                    .exception();
+                    .refusal();
         }
         int devices = core.map().get().local().devices().size();
         if (devices > 0 && !force) {
-            throw RefusalDetail.of("this node is the gateway of " + devices + " device(s)")
+            throw Diagnosis.of("this node is the gateway of " + devices + " device(s)")
                     .fix("remove them with `warren device remove NAME`")
                     .fix("delete them all and leave", "warren leave --force")
-                    .exception();
+                    .refusal();
         }
         Diagnosis unsavable = attached.isEmpty() ? null : core.files().directory().repair();
         if (unsavable != null) { // or it would fail with only some of them detached
-            throw Refusal.of(unsavable);
+            throw unsavable.refusal();
         }
         components.docker.leave(force);
         components.cni.leave();

@@ -20,7 +20,6 @@ import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.SecretStatus;
 import warren.control.api.Diagnosis;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Routes;
 
 /// Implements `warren secret` and `evict`. Thread-safe.
@@ -52,11 +51,11 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
     private NodeRef evictAsMember(NodeRequest request) throws IOException {
         Diagnosis excluded = core.rejoiner().exclusion();
         if (excluded != null) {
-            throw RefusalDetail.of(excluded.summary(), excluded.evidence(), List.of(), false)
+            throw excluded.withRemedies(List.of())
                     .fix("evict from another node instead")
                     .fix(
                             "if a malicious member has only pretended to exclude this node, run `warren evict NODE --force`")
-                    .exception();
+                    .refusal();
         }
         return evict(request);
     }

@@ -9,8 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.Loop;
-import warren.agent.problem.Refusal;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
 import warren.control.api.WaitingJoins;
@@ -41,8 +39,9 @@ final class MembershipRequests {
         try {
             if (!turn.tryLock(GIVE_WAY.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new RefusedException(
-                        new Problem(
-                                "another init, join or leave is in progress", "wait for it", true));
+                        Diagnosis.of("another init, join or leave is in progress")
+                                .fix("wait for it"),
+                        true);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -66,7 +65,9 @@ final class MembershipRequests {
         try {
             return join.run();
         } catch (IOException e) {
-            joinFailure = JoinCause.lastJoin(Refusal.detail(e));
+            joinFailure =
+                    JoinCause.lastJoin(
+                            Diagnosis.of(e.getCause() instanceof RefusedException bare ? bare : e));
             throw e;
         } finally {
             runningJoin = null;

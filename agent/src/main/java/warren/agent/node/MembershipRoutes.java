@@ -10,18 +10,17 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.api.RouteTable;
 import warren.agent.join.SecretFile;
 import warren.agent.join.SecretFileExpiry;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeSettings;
 import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
+import warren.control.MalformedJsonException;
 import warren.control.Membership;
 import warren.control.RefusedException;
-import warren.control.api.JoinOptions;
+import warren.control.api.Diagnosis;
 import warren.control.api.Outcome;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Routes;
 import warren.control.api.SecretInitRequest;
 
@@ -35,11 +34,8 @@ record MembershipRoutes(Daemon daemon) {
         for (var route : List.of(Routes.INIT_WITH_SECRET, Routes.INIT_WITH_EXPIRING_SECRET)) {
             routes.add(route, request -> daemon.withoutRival(() -> initWithSecret(request)));
         }
-        routes.add(Routes.JOIN, request -> join(new JoinOptions(request, null), false));
-        routes.add(
-                Routes.JOIN_EPHEMERAL,
-                request ->
-                        join(new JoinOptions(request.join(), request.forgetAfterSeconds()), false));
+        routes.add(Routes.JOIN, request -> join(request, false));
+        routes.add(Routes.JOIN_EPHEMERAL, this::joinEphemeral);
         routes.add(Routes.JOIN_IF_NEEDED, request -> join(request, true));
         routes.add(Routes.JOIN_WITH_SECRET, request -> join(request, Credential.SECRET_FILE, true));
         routes.add(Routes.LEAVE, request -> daemon.leave(request, false));
@@ -74,7 +70,7 @@ record MembershipRoutes(Daemon daemon) {
         }
         long most = SecretInitRequest.MAX_LIFETIME.toSeconds();
         if (request.neverRotate() || seconds < 1 || seconds > most) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "give either neverRotate, or rotateAfterSeconds from 1 to " + most, null);
         }
         return Duration.ofSeconds(seconds);
@@ -87,13 +83,13 @@ record MembershipRoutes(Daemon daemon) {
         SecretLifetime lifetime = file.lifetime();
         if (file.status().admitsNodes()
                 && !Objects.equals(wanted, lifetime == null ? null : lifetime.limit())) {
-            throw RefusalDetail.of(
+            throw Diagnosis.of(
                             "this cluster was created with another --rotate-after, which cannot be changed")
                     .fix("omit --rotate-after")
                     .fix(
                             "to make the secret file invalid now, rotate the secret on any member",
                             "warren secret rotate")
-                    .exception();
+                    .refusal();
         }
     }
 
@@ -104,14 +100,21 @@ record MembershipRoutes(Daemon daemon) {
         return Outcome.unchanged(node.membership().withAlreadyMember());
     }
 
-    private Outcome<Membership> join(JoinOptions options, boolean ifNeeded) throws IOException {
-        return join(options, Credential.of(options.join().token()), ifNeeded);
+    private Outcome<Membership> joinEphemeral(JoinRequest request) throws IOException {
+        if (request.forgetAfterSeconds() == null) {
+            throw new MalformedJsonException("field forgetAfterSeconds is missing");
+        }
+        return join(request, false);
     }
 
-    private Outcome<Membership> join(JoinOptions options, Credential kind, boolean ifNeeded)
+    private Outcome<Membership> join(JoinRequest request, boolean ifNeeded) throws IOException {
+        return join(request, Credential.of(request.token()), ifNeeded);
+    }
+
+    private Outcome<Membership> join(JoinRequest request, Credential kind, boolean ifNeeded)
             throws IOException {
-        JoinRequest request = options.join();
-        Duration forgetAfter = timeout(options);
+
+        Duration forgetAfter = timeout(request);
         return daemon.withoutRival(
                 () -> {
                     JoinedNode node = daemon.node();
@@ -131,12 +134,12 @@ record MembershipRoutes(Daemon daemon) {
     }
 
     /// Null for a permanent node.
-    private static @Nullable Duration timeout(JoinOptions request) throws RefusedException {
+    private static @Nullable Duration timeout(JoinRequest request) throws RefusedException {
         Long seconds = request.forgetAfterSeconds();
         try {
             return seconds == null ? null : NodeSettings.timeout(seconds);
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(String.valueOf(e.getMessage()), null);
+            throw RefusedException.of(String.valueOf(e.getMessage()), null);
         }
     }
 }

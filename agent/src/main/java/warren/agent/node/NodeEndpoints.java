@@ -7,12 +7,12 @@ import warren.agent.feature.Feature;
 import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.map.EndpointInput;
-import warren.agent.problem.Refusal;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
 import warren.control.Endpoints;
+import warren.control.RefusedException;
 import warren.control.api.Routes;
 
 /// Shows and changes the endpoints that an operator configures. Thread-safe.
@@ -45,7 +45,8 @@ record NodeEndpoints(NodeCore core, Reconciler reconciler) implements Feature {
     private void save(List<HostPort> endpoints) throws IOException {
         int excess = RecordBudget.excess(core.gossip().wanted().withEndpoints(endpoints));
         if (excess > 0 && !endpoints.isEmpty()) {
-            throw Refusal.of(RecordBudget.overflow("these endpoints", excess), RecordBudget.REMEDY);
+            throw RefusedException.of(
+                    RecordBudget.overflow("these endpoints", excess), RecordBudget.REMEDY);
         }
         core.settings().save(core.settings().current().withEndpoints(endpoints));
     }

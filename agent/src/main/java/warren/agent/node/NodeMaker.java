@@ -22,7 +22,6 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.key.KeyRotation;
 import warren.agent.map.EndpointInput;
 import warren.agent.map.LocalEndpoints;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.NodeSettings;
 import warren.agent.store.SavedNode;
@@ -49,7 +48,7 @@ import warren.cluster.secret.ClusterSecret;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -126,10 +125,10 @@ final class NodeMaker {
         ranges = ranges.orAllowing(request.allowOverlap());
         String wanted = request.network();
         OverlayNetwork network = wanted == null ? ranges.choose() : network(wanted);
-        RefusalDetail refusal =
+        Diagnosis refusal =
                 ranges.refusal(network.prefix(), "choose another range with `--network`");
         if (refusal != null) {
-            throw refusal.exception();
+            throw refusal.refusal();
         }
         files.allowOverlap(request.allowOverlap());
         ClusterId cluster =
@@ -166,14 +165,14 @@ final class NodeMaker {
             if (e.reason() != null) { // a member refused, so none has admitted it
                 attempt = null;
             }
-            throw Refusal.ofJoin(
-                    JoinCause.explain(e, kind, new HostNetwork(snapshot).ownAddresses()));
+            throw JoinCause.explain(e, kind, new HostNetwork(snapshot).ownAddresses())
+                    .withContext("cannot join: ");
         } catch (RangeRefused e) {
             // An invitation is refused before it becomes the current attempt.
             if (kind != Credential.INVITATION) {
                 attempt = null;
             }
-            throw Refusal.ofJoin(e.detail);
+            throw e.detail.refusal().withContext("cannot join: ");
         }
     }
 
@@ -295,7 +294,7 @@ final class NodeMaker {
         try {
             return JoinToken.parse(text);
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     String.valueOf(e.getMessage()),
                     "run `warren invite` or `warren token` on a member");
         }
@@ -305,7 +304,7 @@ final class NodeMaker {
         try {
             return OverlayNetwork.parse(text);
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "not an overlay network: " + e.getMessage(),
                     "write --network CIDR, as in 10.100.0.0/16");
         }
@@ -327,8 +326,7 @@ final class NodeMaker {
     }
 
     private void requireUsableRange(OverlayNetwork network) {
-        RefusalDetail refusal =
-                ranges.refusal(network.prefix(), "join a cluster with another range");
+        Diagnosis refusal = ranges.refusal(network.prefix(), "join a cluster with another range");
         if (refusal != null) {
             throw new RangeRefused(refusal);
         }
@@ -337,9 +335,9 @@ final class NodeMaker {
     /// Ends an exchange from within its objection, whose result has no room for remedies.
     private static final class RangeRefused extends RuntimeException {
         private static final long serialVersionUID = 1;
-        final transient RefusalDetail detail;
+        final transient Diagnosis detail;
 
-        RangeRefused(RefusalDetail detail) {
+        RangeRefused(Diagnosis detail) {
             super(detail.summary());
             this.detail = detail;
         }
@@ -369,12 +367,12 @@ final class NodeMaker {
                             List.of(),
                             List.of(secretTag));
         } catch (IllegalArgumentException e) {
-            throw Refusal.of(String.valueOf(e.getMessage()), "choose it with --name");
+            throw RefusedException.of(String.valueOf(e.getMessage()), "choose it with --name");
         }
         List<IpPrefix> trusted = config.trusted().stream().limit(NodeContent.MAX_TRUSTED).toList();
         int excess = RecordBudget.excess(content.withTrusted(trusted));
         if (excess > 0) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     RecordBudget.overflow("this name and these endpoints", excess),
                     "use fewer or shorter --endpoint names, or a shorter --name");
         }

@@ -14,9 +14,8 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.Refusal;
+import warren.control.DoctorResult;
 import warren.control.api.Diagnosis;
-import warren.control.api.DoctorDetail;
 import warren.net.IpAddress;
 
 /// `warren doctor` on a host where no node runs.
@@ -26,7 +25,7 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
     }
 
     /// @param known what `status` reports
-    DoctorDetail run(List<Diagnosis> known) throws IOException {
+    DoctorResult run(List<Diagnosis> known) throws IOException {
         DoctorReport report = new DoctorReport("this host");
         report.add(new CheckResult("agent", "running, and not in a cluster", known));
         try (PacketFilter filter = host.openFilter(config.runDirectory());
@@ -92,7 +91,7 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
 
     static Diagnosis portTaken(ProblemCode code, String port, IOException failure) {
         return code.of(port + " is not available on this host")
-                .because(Refusal.reason(failure).error())
+                .because(Diagnosis.of(failure).cause())
                 .fix("if another program uses the port, stop that program")
                 .fix("choose another port in " + AgentConfig.FILE + " and restart the agent");
     }

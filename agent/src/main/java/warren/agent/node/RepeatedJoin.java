@@ -31,7 +31,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.control.JoinRequest;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 
@@ -111,16 +111,16 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
         BooleanSupplier connected =
                 () -> issuer.equals(core.self()) || alivePeers().contains(issuer);
         if (!core.host().await(connected, POLL_NANOS, JoinAddress.Inbound.TIMEOUT.toNanos())) {
-            throw RefusalDetail.of(
-                            "cannot reconnect: the invitation's issuer did not connect to this node")
-                    .because("this node is already a member of that cluster")
-                    .fix(
-                            "open TCP port "
-                                    + core.config().joinPort()
-                                    + " of this host, and check that the issuer's agent runs")
-                    .fix("if this only repeats an earlier join, add `--if-needed`")
-                    .asRetryable()
-                    .exception();
+            Diagnosis absent =
+                    Diagnosis.of(
+                                    "cannot reconnect: the invitation's issuer did not connect to this node")
+                            .because("this node is already a member of that cluster")
+                            .fix(
+                                    "open TCP port "
+                                            + core.config().joinPort()
+                                            + " of this host, and check that the issuer's agent runs")
+                            .fix("if this only repeats an earlier join, add `--if-needed`");
+            throw new RefusedException(absent, true);
         }
     }
 
@@ -199,8 +199,7 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
                             e,
                             issuer != null ? Credential.INVITATION : Credential.TOKEN,
                             ownAddresses())
-                    .withContext("cannot reconnect: ")
-                    .exception();
+                    .withContext("cannot reconnect: ");
         }
     }
 

@@ -5,13 +5,13 @@ import java.io.IOException;
 import warren.agent.host.Host;
 import warren.agent.key.KeyRotation;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.cluster.node.Instance;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.control.api.Diagnosis;
+import warren.control.api.ProblemException;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
 
@@ -67,6 +67,6 @@ record Restart(SavedNode node, long instance) {
                         .because(reason)
                         .because("the agent retries automatically")
                         .fix(ProblemCode.CHECK_LOG);
-        return ProblemException.explain(effect, failure);
+        return effect.causedBy(failure);
     }
 }

@@ -16,7 +16,7 @@ import warren.cluster.node.HostPort;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
 import warren.net.IpPrefix;
 
@@ -83,7 +83,6 @@ record SameSettings(NodeCore core, BooleanSupplier overlapAllowed) {
 
     private static RefusedException refused(String how, String... fixes) {
         List<Remedy> remedies = Stream.of(fixes).map(Remedy::of).toList();
-        return RefusalDetail.of("this node has already joined " + how, List.of(), remedies, false)
-                .exception();
+        return Diagnosis.of("this node has already joined " + how).withRemedies(remedies).refusal();
     }
 }

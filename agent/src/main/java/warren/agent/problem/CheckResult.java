@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.problem;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.control.PathSide;
+import warren.control.Step;
 import warren.control.Step.State;
 import warren.control.api.Diagnosis;
+import warren.control.api.StepResult;
 
 /// The result of any health check or test. Diagnostics use only this type, and convert it to
 /// the API's steps at the end.
@@ -67,5 +74,48 @@ public record CheckResult(
 
     public static List<Diagnosis> findingsOf(List<CheckResult> checks) {
         return checks.stream().flatMap(check -> check.findings.stream()).toList();
+    }
+
+    /// One step for each finding, and for each result without findings.
+    ///
+    /// @param self this node's name
+    public static List<Step> steps(String self, List<CheckResult> checks) {
+        List<Step> steps = new ArrayList<>();
+        for (CheckResult check : checks) {
+            String node = Objects.requireNonNullElse(check.node, self);
+            if (check.findings.isEmpty()) {
+                steps.add(new Step(node, check.about, check.state, check.summary));
+            }
+            for (Diagnosis finding : check.findings) {
+                steps.add(
+                        new Step(
+                                node,
+                                check.about,
+                                stateOf(true, List.of(finding)),
+                                finding.line()));
+            }
+        }
+        return steps;
+    }
+
+    /// This result, for the node that has asked for the check.
+    public StepResult toMessage(String self) {
+        return new StepResult(
+                steps(self, List.of(this)).getFirst(),
+                findings.isEmpty() ? null : findings.getFirst());
+    }
+
+    /// @param finding counts only if the step is bad
+    public static CheckResult of(Step step, @Nullable Diagnosis finding) {
+        List<Diagnosis> findings = step.isBad() && finding != null ? List.of(finding) : List.of();
+        return new CheckResult(step.about(), step.state(), step.text(), findings, step.node());
+    }
+
+    /// Pairs each bad step with its diagnosis.
+    public static List<CheckResult> of(PathSide side) {
+        Queue<Diagnosis> findings = new ArrayDeque<>(side.diagnoses());
+        return side.steps().stream()
+                .map(it -> of(it, it.isBad() ? findings.poll() : null))
+                .toList();
     }
 }

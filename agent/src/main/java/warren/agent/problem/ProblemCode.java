@@ -175,7 +175,7 @@ public enum ProblemCode {
 
     /// Continue with [Diagnosis#because] and [Diagnosis#fix].
     public Diagnosis of(String summary) {
-        return new Diagnosis(label(), summary, List.of(), List.of(), null);
+        return Diagnosis.of(label(), summary);
     }
 
     public Diagnosis of(String summary, String remedy) {

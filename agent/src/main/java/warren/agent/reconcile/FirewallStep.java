@@ -27,7 +27,6 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.map.LocalNetworks;
 import warren.agent.map.NetworkMap;
-import warren.agent.problem.ProblemException;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.ClusterDescriptor;
@@ -35,6 +34,7 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.api.Diagnosis;
+import warren.control.api.ProblemException;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 

@@ -6,7 +6,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
 import warren.agent.tunnel.Tunnel;
 import warren.control.api.Diagnosis;
 
@@ -33,7 +32,7 @@ final class ReconcileStatus {
                         .of("the agent cannot finish configuring this host's network")
                         .because("the agent retries automatically")
                         .fix(ProblemCode.CHECK_LOG);
-        return ProblemException.finding(expected, effect);
+        return effect.unlessKnown(expected);
     }
 
     /// The problems of the last pass, or that the tunnel is still starting.

@@ -10,7 +10,6 @@ import warren.agent.config.AgentConfig;
 import warren.agent.config.TrustedSubnet;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.peer.PublicAddresses;
-import warren.agent.problem.Refusal;
 import warren.agent.setting.SettingParsers;
 import warren.agent.store.SettingsFile;
 import warren.cluster.node.NodeContent;
@@ -36,19 +35,19 @@ public record TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, Settin
             throws IOException {
         IpPrefix subnet = parse(request.subnet(), host);
         if (!request.remove() && host.ownAddresses().stream().noneMatch(subnet::contains)) {
-            throw Refusal.of("this machine has no address in " + subnet, advice(host));
+            throw RefusedException.of("this machine has no address in " + subnet, advice(host));
         }
         List<IpPrefix> saved = new ArrayList<>(settings.current().trusted());
         saved.remove(subnet);
         if (request.remove() && configured.contains(subnet)) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     subnet + " is trusted by " + AgentConfig.FILE,
                     "remove it there, and restart the agent");
         }
         if (!request.remove() && !configured.contains(subnet)) {
             saved.add(subnet);
             if (saved.size() + configured.size() > NodeContent.MAX_TRUSTED) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         "a node trusts at most " + NodeContent.MAX_TRUSTED + " subnets",
                         "remove one with `warren trust SUBNET --remove`");
             }
@@ -56,7 +55,7 @@ public record TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, Settin
                     recordExcess.applyAsInt(
                             Stream.concat(configured.stream(), saved.stream()).distinct().toList());
             if (excess > 0 && !settings.current().trusted().contains(subnet)) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         RecordBudget.overflow("trusting " + subnet, excess), RecordBudget.REMEDY);
             }
         }
@@ -67,11 +66,12 @@ public record TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, Settin
         try {
             IpPrefix subnet = TrustedSubnet.parse(text);
             if (subnet.overlaps(overlay)) {
-                throw Refusal.of(subnet + " overlaps the overlay network " + overlay, advice(host));
+                throw RefusedException.of(
+                        subnet + " overlaps the overlay network " + overlay, advice(host));
             }
             return subnet;
         } catch (IllegalArgumentException e) {
-            throw Refusal.of("invalid trusted subnet: " + e.getMessage(), advice(host));
+            throw RefusedException.of("invalid trusted subnet: " + e.getMessage(), advice(host));
         }
     }
 

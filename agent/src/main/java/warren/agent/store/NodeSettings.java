@@ -9,8 +9,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.cluster.node.HostPort;
+import warren.control.JoinRequest;
 import warren.control.MalformedJsonException;
-import warren.control.api.EphemeralJoinRequest;
 import warren.net.IpPrefix;
 
 /// The user's settings for this node. Immutable.
@@ -42,7 +42,7 @@ public record NodeSettings(
 
     /// @throws IllegalArgumentException if the number is out of range
     public static Duration timeout(long seconds) {
-        long most = EphemeralJoinRequest.MAX_TIMEOUT.toSeconds();
+        long most = JoinRequest.MAX_TIMEOUT.toSeconds();
         if (seconds < 1 || seconds > most) {
             throw new IllegalArgumentException("forgetAfterSeconds must be from 1 to " + most);
         }

@@ -7,7 +7,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.ProblemException;
+import warren.control.api.ProblemException;
 
 /// A directory that lasts as long as containers and the kernel's state do: until the host reboots
 /// or the node is removed.

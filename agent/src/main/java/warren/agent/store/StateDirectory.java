@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.SaveException;
 import warren.control.api.Diagnosis;
 
 /// A private directory whose files are replaced atomically. Thread-safe as long as no two threads
@@ -98,7 +97,7 @@ public final class StateDirectory {
             failing = false;
         } catch (IOException e) {
             failing = true;
-            throw new SaveException(path(name), reason(e), e);
+            throw StateProblems.notSaved(path(name), reason(e), e);
         }
     }
 

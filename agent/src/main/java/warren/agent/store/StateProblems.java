@@ -3,20 +3,22 @@ package warren.agent.store;
 
 import static warren.control.text.ShellText.quote;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.SaveException;
 import warren.cluster.node.NodeRecord;
 import warren.control.api.Diagnosis;
+import warren.control.api.ProblemException;
 import warren.control.api.Remedy;
 
 /// What `status` says about a state file that the agent cannot rebuild. `leave --force` destroys
 /// the node's identity, so a remedy offers it only where nothing else can work.
 public final class StateProblems {
+    private static final String FREE_SPACE = "free space in that directory, or make it writable";
     private static final Remedy RESTORE =
             Remedy.of("restore it from a backup, and the agent resumes automatically");
     private static final Remedy COPY = Remedy.of("copy it from another node of this cluster");
@@ -48,7 +50,7 @@ public final class StateProblems {
                 .of("the state of this node cannot be saved in " + directory)
                 .because(reason)
                 .because("new containers cannot be attached")
-                .fix(SaveException.REMEDY);
+                .fix(FREE_SPACE);
     }
 
     /// The default settings take only the name and the timeout from the record. It does not
@@ -113,5 +115,10 @@ public final class StateProblems {
 
     private static String write(String content, Path file) {
         return "(umask 077; echo " + quote(content) + " > " + quote(file.toString()) + ")";
+    }
+
+    public static ProblemException notSaved(Path file, String reason, IOException cause) {
+        return new ProblemException(
+                Diagnosis.of("cannot save " + file + ": " + reason).fix(FREE_SPACE), cause);
     }
 }

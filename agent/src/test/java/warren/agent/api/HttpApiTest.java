@@ -26,25 +26,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
 import warren.control.ClusterContainer;
 import warren.control.CniSetup;
 import warren.control.DockerNetwork;
-import warren.control.Message;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.Token;
-import warren.control.api.CniDetail;
-import warren.control.api.ContainerDetail;
 import warren.control.api.Diagnosis;
+import warren.control.api.ErrorResponse;
 import warren.control.api.Outcome;
-import warren.control.api.RefusalDetail;
+import warren.control.api.ProblemException;
 import warren.control.api.Route;
 import warren.control.api.Routes;
-import warren.control.api.StatusDetail;
 import warren.lab.AgentCalls;
 
 /// The server and the client together, over a real Unix socket.
@@ -78,13 +73,9 @@ class HttpApiTest {
         var containers =
                 Collections.nCopies(
                         1000,
-                        new ClusterContainer("db", "n", "i", "warren", "10.100.0.2", "running"));
-        node.routes.add(
-                Routes.CONTAINERS,
-                _ ->
-                        containers.stream()
-                                .map(it -> new ContainerDetail(it, "ready", false))
-                                .toList());
+                        new ClusterContainer(
+                                "db", "n", "i", "warren", "10.100.0.2", "running", "ready", false));
+        node.routes.add(Routes.CONTAINERS, _ -> containers);
         assertEquals(containers, client.containers());
         node.routes.add(
                 Routes.ENABLE_DOCKER, _ -> Outcome.changed(new DockerNetwork("enabled", "")));
@@ -94,16 +85,10 @@ class HttpApiTest {
         assertEquals("disabled", client.docker(false).name());
         node.routes.add(
                 Routes.ENABLE_CNI,
-                _ ->
-                        Outcome.changed(
-                                new CniDetail(
-                                        new CniSetup("enabled", "f", List.of()), null, null)));
+                _ -> Outcome.changed(new CniSetup("enabled", "f", List.of(), false, null)));
         node.routes.add(
                 Routes.DISABLE_CNI,
-                _ ->
-                        Outcome.changed(
-                                new CniDetail(
-                                        new CniSetup("disabled", "f", List.of()), null, null)));
+                _ -> Outcome.changed(new CniSetup("disabled", "f", List.of(), false, null)));
         assertEquals("enabled", client.cni(true).name());
         assertEquals("disabled", client.cni(false).name());
     }
@@ -138,27 +123,24 @@ class HttpApiTest {
 
     @Test
     void reportsARefusalInOneLine() {
-        node.failure = new RefusedException(new Problem("not now", "later"));
+        node.failure = RefusedException.of("not now", "later");
         RefusedException e =
                 assertThrows(RefusedException.class, () -> new AgentCalls(socket).token());
         assertEquals("not now; later", e.getMessage());
     }
 
     @Test
-    void aRefusalKeepsItsPartsAndStaysReadableForOlderClients() throws IOException {
-        RefusalDetail sent =
-                RefusalDetail.of("not now")
-                        .because("busy")
-                        .fix("wait")
-                        .fix("look", "warren status")
-                        .asRetryable();
-        node.failure = sent.exception();
+    void aRefusalKeepsItsPartsAndJoinsThemInTheDocumentedFields() throws IOException {
+        Diagnosis sent =
+                Diagnosis.of("not now").because("busy").fix("wait").fix("look", "warren status");
+        node.failure = new RefusedException(sent, true);
         RefusedException e =
                 assertThrows(RefusedException.class, () -> new AgentCalls(socket).token());
-        assertEquals(sent, RefusalDetail.of(e));
-        assertEquals(
-                new Problem("not now (busy)", "wait; look: `warren status`", true),
-                Message.read(Problem.class, sent.json()));
+        assertEquals(sent, Diagnosis.of(e));
+        ErrorResponse response = ErrorResponse.of(e);
+        assertEquals("not now (busy)", response.error());
+        assertEquals("wait; look: `warren status`", response.hint());
+        assertTrue(response.retryable());
     }
 
     @Test
@@ -180,8 +162,8 @@ class HttpApiTest {
         RefusedException e =
                 assertThrows(RefusedException.class, () -> new AgentCalls(socket).token());
         assertEquals(problem.line(), e.getMessage());
-        assertEquals(problem.evidence(), RefusalDetail.of(e).evidence());
-        assertEquals(problem.remedies(), RefusalDetail.of(e).remedies());
+        assertEquals(problem.evidence(), Diagnosis.of(e).evidence());
+        assertEquals(problem.remedies(), Diagnosis.of(e).remedies());
     }
 
     @Test
@@ -251,8 +233,7 @@ class HttpApiTest {
         ScriptedNode() {
             routes.add(Routes.TOKEN, _ -> new Token("token"));
             routes.add(
-                    Routes.STATUS,
-                    _ -> StatusDetail.of(Status.uninitialised(List.of()), List.of()));
+                    Routes.STATUS, _ -> Status.withoutNode(Status.State.UNINITIALISED, List.of()));
         }
 
         @Override

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import warren.control.CniSetup;
 import warren.control.RefusedException;
-import warren.control.api.CniDetail;
 
 /// Uses a temporary directory as the root of the file system.
 class CniInstallationTest {
@@ -76,7 +76,7 @@ class CniInstallationTest {
         Path bridge = program(directory + "/bridge");
         program(directory + "/portmap");
         for (int i = 0; i < 2; i++) {
-            assertEquals(List.of("bandwidth"), installation.install(launcher).setup().missing());
+            assertEquals(List.of("bandwidth"), installation.install(launcher).missing());
             assertEquals(bridge, nerdctlDirectory().resolve("bridge").toRealPath());
             assertEquals(launcher, nerdctlDirectory().resolve("warren").toRealPath());
         }
@@ -162,14 +162,14 @@ class CniInstallationTest {
     void linksChainedPluginsIntoEveryDirectory() throws IOException {
         program("usr/lib/cni/portmap");
         program("usr/lib/cni/tuning");
-        assertEquals(List.of("bandwidth"), installation.install(launcher).setup().missing());
+        assertEquals(List.of("bandwidth"), installation.install(launcher).missing());
         assertEquals(List.of("warren", "portmap"), plugins());
         assertEquals(List.of("portmap", "tuning", "warren"), in("opt/cni/bin"));
         assertEquals(launcher, root.resolve("opt/cni/bin/warren").toRealPath());
         assertEquals(launcher, root.resolve("usr/local/libexec/netavark/warren").toRealPath());
 
         program("usr/lib/cni/bandwidth");
-        assertEquals(List.of(), installation.install(launcher).setup().missing());
+        assertEquals(List.of(), installation.install(launcher).missing());
         assertEquals(List.of("warren", "portmap", "bandwidth"), plugins());
         assertTrue(Files.isExecutable(root.resolve("opt/cni/bin/bandwidth")));
     }
@@ -178,8 +178,8 @@ class CniInstallationTest {
     void removesOnlyWhatItInstalled() throws IOException {
         program("usr/lib/cni/portmap");
         program("opt/cni/bin/bandwidth");
-        assertEquals(List.of(), installation.install(launcher).setup().missing());
-        assertEquals(List.of(), installation.remove().setup().missing());
+        assertEquals(List.of(), installation.install(launcher).missing());
+        assertEquals(List.of(), installation.remove().missing());
         assertEquals(List.of("bandwidth"), in("opt/cni/bin"));
         assertEquals(List.of("portmap"), in("usr/lib/cni"));
         assertEquals(List.of(), in("etc/cni/net.d"));
@@ -203,10 +203,10 @@ class CniInstallationTest {
     void doesNotBecomeTheDefaultBesideAnotherNetwork(String other) throws IOException {
         configuration(other, "{\"name\":\"other\"}");
         for (int i = 0; i < 2; i++) {
-            CniDetail detail = installation.install(launcher);
+            CniSetup detail = installation.install(launcher);
             assertEquals("/etc/cni/net.d/" + other, detail.defaultFile());
             assertEquals(
-                    List.of(other, Path.of(detail.setup().file()).getFileName().toString()),
+                    List.of(other, Path.of(detail.file()).getFileName().toString()),
                     in("etc/cni/net.d"));
         }
         installation.remove();
@@ -256,8 +256,7 @@ class CniInstallationTest {
             assertEquals(List.of(name), in("etc/cni/net.d"));
             assertEquals(text, Files.readString(file));
 
-            assertEquals(
-                    "/etc/cni/net.d/" + name + ".disabled", installation.remove().setup().file());
+            assertEquals("/etc/cni/net.d/" + name + ".disabled", installation.remove().file());
             installation.remove();
             assertEquals(List.of(name + ".disabled"), in("etc/cni/net.d"));
 

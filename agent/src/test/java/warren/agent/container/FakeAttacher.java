@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.route.Route;
@@ -72,7 +71,7 @@ public final class FakeAttacher implements Attacher {
     public NamespaceId identify(Path netns) throws IOException {
         NamespaceId id = namespaces.get(netns);
         if (id == null) {
-            throw new RefusedException(new Problem(netns + " is gone", null));
+            throw RefusedException.of(netns + " is gone", null);
         }
         return id;
     }
@@ -85,7 +84,7 @@ public final class FakeAttacher implements Attacher {
             throw new IOException("the kernel says no");
         }
         if (!taken.add(container.netns())) {
-            throw new RefusedException(new Problem("eth0 is taken", null));
+            throw RefusedException.of("eth0 is taken", null);
         }
         attached.add(container.hostInterface());
         links.put(container.hostInterface(), link(container, ipv6, mtu));

@@ -4,8 +4,8 @@ package warren.agent.firewall;
 import java.io.IOException;
 import java.util.List;
 import warren.agent.diagnostics.status.TunnelDrops;
-import warren.agent.problem.ProblemException;
 import warren.control.api.Diagnosis;
+import warren.control.api.ProblemException;
 import warren.linux.netfilter.NftChain;
 import warren.net.IpAddress;
 

@@ -72,7 +72,7 @@ class NodeLookupTest {
     private static String refusal(String wanted, MembersView view) {
         return assertThrows(RefusedException.class, () -> NodeLookup.find(wanted, view))
                 .problem()
-                .error();
+                .cause();
     }
 
     private MembersView view(Member... members) {

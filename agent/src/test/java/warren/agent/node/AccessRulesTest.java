@@ -261,7 +261,7 @@ class AccessRulesTest {
     }
 
     private static Explanation why(Agent on, String from, String to) throws IOException {
-        return on.daemon().call(Routes.WHY, new WhyRequest(from, to)).explanation();
+        return on.daemon().call(Routes.WHY, new WhyRequest(from, to));
     }
 
     @Test

@@ -173,7 +173,7 @@ class AccessSimulationTest {
             if (hasForgotten(agent, first) && hasForgotten(first, agent)) {
                 String token = first.daemon().call(Routes.TOKEN).token();
                 String via = first.host().address().toString();
-                agent.join(new JoinRequest(token, null, List.of(), false, via));
+                agent.join(new JoinRequest(token, null, List.of(), false, via, null));
             }
         }
     }

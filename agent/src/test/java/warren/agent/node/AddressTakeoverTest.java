@@ -54,9 +54,10 @@ class AddressTakeoverTest {
         cutOff(a);
 
         RefusedException refused = assertThrows(RefusedException.class, () -> attach(b, FIXED));
-        assertEquals("10.100.0.5 belongs to node a, which is dead", refused.problem().error());
+        assertEquals("10.100.0.5 belongs to node a, which is dead", refused.problem().cause());
         String id = a.saved().identity().id().toString(); // b might have the same name
-        assertTrue(String.valueOf(refused.problem().hint()).contains("`warren forget " + id + "`"));
+        assertTrue(
+                String.valueOf(refused.problem().remedy()).contains("`warren forget " + id + "`"));
 
         b.daemon().call(Routes.FORGET, new NodeRequest("a"));
         attach(b, FIXED);
@@ -128,7 +129,7 @@ class AddressTakeoverTest {
         agents.pass(Duration.ofSeconds(3));
         a.kill();
         RefusedException early = assertThrows(RefusedException.class, () -> attach(b, address));
-        assertEquals(address + " is in use on node a by shop", early.problem().error());
+        assertEquals(address + " is in use on node a by shop", early.problem().cause());
 
         agents.pass(Duration.ofSeconds(90));
         RefusedException late =
@@ -160,7 +161,7 @@ class AddressTakeoverTest {
                         new WhyRequest("client", "loser"),
                         new WhyRequest("loser", "client"),
                         new WhyRequest("loser", "c"))) {
-            Explanation result = b.daemon().call(Routes.WHY, path).explanation();
+            Explanation result = b.daemon().call(Routes.WHY, path);
             assertEquals(
                     conflict(b).cause(), result.findings().getFirst().cause(), result::toString);
             assertFalse(result.toString().contains("another program"), result::toString);

@@ -54,8 +54,6 @@ import warren.control.NodeStatus;
 import warren.control.PeerStatus;
 import warren.control.Status;
 import warren.control.api.Diagnosis;
-import warren.control.api.EphemeralJoinRequest;
-import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -134,8 +132,7 @@ final class Agents implements AutoCloseable {
         Agent agent = new Agent(name);
         JoinRequest join =
                 new JoinRequest(member.daemon.call(Routes.TOKEN).token(), name, List.of());
-        agent.daemon.call(
-                Routes.JOIN_EPHEMERAL, new EphemeralJoinRequest(join, forgetAfter.toSeconds()));
+        agent.daemon.call(Routes.JOIN_EPHEMERAL, Agents.ephemeral(join, forgetAfter.toSeconds()));
         return agent;
     }
 
@@ -236,7 +233,7 @@ final class Agents implements AutoCloseable {
         private @Nullable IpAddress container;
 
         Status status() {
-            return daemon.status().status();
+            return daemon.status();
         }
 
         List<Diagnosis> diagnoses() {
@@ -330,7 +327,7 @@ final class Agents implements AutoCloseable {
 
         /// Adds names for this node's addresses, prefixes and keys.
         private void name(Map<String, String> words) throws IOException {
-            NodeStatus status = daemon.status().status().node();
+            NodeStatus status = daemon.status().node();
             if (status == null) {
                 return;
             }
@@ -398,7 +395,7 @@ final class Agents implements AutoCloseable {
         }
 
         List<PeerStatus> peers() throws IOException {
-            return daemon.call(Routes.PEERS).stream().map(PeerDetail::peer).toList();
+            return daemon.call(Routes.PEERS).stream().toList();
         }
 
         /// The state of each peer that `warren peers` lists, by name.
@@ -413,7 +410,7 @@ final class Agents implements AutoCloseable {
         }
 
         KeyStatus key() {
-            return daemon.status().status().key();
+            return daemon.status().key();
         }
 
         void restart() throws IOException {
@@ -431,5 +428,16 @@ final class Agents implements AutoCloseable {
         String rawText() {
             return host.kernel().render() + host.filter().render() + host.tunnel().render();
         }
+    }
+
+    /// The same request, for an ephemeral node.
+    static JoinRequest ephemeral(JoinRequest join, long seconds) {
+        return new JoinRequest(
+                join.token(),
+                join.name(),
+                join.endpoints(),
+                join.allowOverlap(),
+                join.via(),
+                seconds);
     }
 }

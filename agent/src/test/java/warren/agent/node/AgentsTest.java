@@ -344,8 +344,7 @@ class AgentsTest {
             assertFalse(problems.toString().contains("UDP"), problems::toString);
         }
         for (String other : List.of("b", "f")) {
-            Explanation why =
-                    a.daemon().call(Routes.WHY, new WhyRequest(null, other)).explanation();
+            Explanation why = a.daemon().call(Routes.WHY, new WhyRequest(null, other));
             assertTrue(why.verdict().contains("have incompatible cluster secrets"), why::verdict);
         }
     }

@@ -18,7 +18,6 @@ import warren.agent.container.Readiness;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.NetworkRequest;
-import warren.control.api.ContainerDetail;
 import warren.control.api.Routes;
 
 @ExtendWith(FastCurves.class)
@@ -82,7 +81,6 @@ class ContainerListTest {
 
     private static List<String> rows(Agents.Agent agent) throws IOException {
         return agent.daemon().call(Routes.CONTAINERS).stream()
-                .map(ContainerDetail::container)
                 .map(
                         it ->
                                 String.join(

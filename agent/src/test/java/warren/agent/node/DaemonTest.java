@@ -39,7 +39,7 @@ class DaemonTest {
                             IOException.class,
                             () -> daemon.init(new InitRequest("n", "198.18.0.0/16", List.of())));
             assertTrue(String.valueOf(e.getMessage()).contains("cannot listen"), e.getMessage());
-            assertEquals(Status.State.UNINITIALISED, daemon.status().status().state());
+            assertEquals(Status.State.UNINITIALISED, daemon.status().state());
             assertNull(files.load());
         }
     }

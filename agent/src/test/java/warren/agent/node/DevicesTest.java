@@ -453,10 +453,7 @@ class DevicesTest {
         assertFalse(startsHandshakes());
         gateway.host().losePings(100);
         String verdict =
-                gateway.daemon()
-                        .call(Routes.WHY, new WhyRequest(null, "laptop"))
-                        .explanation()
-                        .verdict();
+                gateway.daemon().call(Routes.WHY, new WhyRequest(null, "laptop")).verdict();
         assertTrue(verdict.contains("restarted; it last connected from " + last), verdict);
     }
 
@@ -465,13 +462,13 @@ class DevicesTest {
         api().call(Routes.ADD_DEVICE, new DeviceRequest("laptop", null, KEY, null, false, null));
         connectFrom("198.51.100.7");
         Daemon node = gateway.daemon();
-        assertTrue(node.call(Routes.WHY, new WhyRequest(null, "laptop")).explanation().good());
+        assertTrue(node.call(Routes.WHY, new WhyRequest(null, "laptop")).good());
 
         agents.network().filterTunnels(1200);
 
         for (WhyRequest request :
                 List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
-            String verdict = node.call(Routes.WHY, request).explanation().verdict();
+            String verdict = node.call(Routes.WHY, request).verdict();
             assertTrue(verdict.contains("answers small pings, but none of 1280 bytes"), verdict);
             assertTrue(verdict.contains("but transfers hang"), verdict);
         }
@@ -488,7 +485,7 @@ class DevicesTest {
         var why =
                 gateway.daemon()
                         .call(Routes.WHY, new WhyRequest("laptop", db.container().toString()));
-        assertTrue(why.explanation().good(), why::jsonText);
+        assertTrue(why.good(), why::jsonText);
     }
 
     @Test
@@ -517,13 +514,13 @@ class DevicesTest {
         connectFrom("198.51.100.7");
         Daemon node = gateway.daemon();
         gateway.host().losePings(20);
-        assertTrue(node.call(Routes.WHY, new WhyRequest(null, "laptop")).explanation().good());
+        assertTrue(node.call(Routes.WHY, new WhyRequest(null, "laptop")).good());
 
         gateway.host().losePings(70);
 
         for (WhyRequest request :
                 List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
-            String verdict = node.call(Routes.WHY, request).explanation().verdict();
+            String verdict = node.call(Routes.WHY, request).verdict();
             assertTrue(verdict.contains("answers only 6 of 20 pings"), verdict);
         }
     }
@@ -537,7 +534,7 @@ class DevicesTest {
         for (WhyRequest request :
                 List.of(new WhyRequest(null, "laptop"), new WhyRequest("laptop", "gateway"))) {
             var why = gateway.daemon().call(Routes.WHY, request);
-            assertTrue(why.explanation().good(), why::jsonText);
+            assertTrue(why.good(), why::jsonText);
         }
     }
 
@@ -549,11 +546,11 @@ class DevicesTest {
         connectFrom("198.51.100.7");
         var question = new WhyRequest(null, "laptop");
         db.host().losePingsTo(IpAddress.parse(address), 20);
-        assertTrue(db.daemon().call(Routes.WHY, question).explanation().good());
+        assertTrue(db.daemon().call(Routes.WHY, question).good());
 
         db.host().losePingsTo(IpAddress.parse(address), 70);
 
-        String verdict = db.daemon().call(Routes.WHY, question).explanation().verdict();
+        String verdict = db.daemon().call(Routes.WHY, question).verdict();
         assertTrue(verdict.contains("laptop answers only 6 of 20 pings"), verdict);
         assertTrue(verdict.contains("but transfers hang"), verdict);
     }
@@ -564,7 +561,7 @@ class DevicesTest {
         gateway.host().losePings(70);
         for (String target : List.of("other", db.container().toString())) {
             var why = gateway.daemon().call(Routes.WHY, new WhyRequest(null, target));
-            assertTrue(why.explanation().good(), why::jsonText);
+            assertTrue(why.good(), why::jsonText);
         }
     }
 
@@ -574,17 +571,11 @@ class DevicesTest {
         connectFrom("198.51.100.7");
         gateway.host().losePings(100);
 
-        var sending =
-                gateway.daemon()
-                        .call(Routes.WHY, new WhyRequest("laptop", "gateway"))
-                        .explanation();
+        var sending = gateway.daemon().call(Routes.WHY, new WhyRequest("laptop", "gateway"));
         assertTrue(sending.good(), sending.verdict());
         assertTrue(sending.steps().toString().contains("its tunnel has been off since then"));
         String verdict =
-                gateway.daemon()
-                        .call(Routes.WHY, new WhyRequest(null, "laptop"))
-                        .explanation()
-                        .verdict();
+                gateway.daemon().call(Routes.WHY, new WhyRequest(null, "laptop")).verdict();
         assertTrue(verdict.contains("does not answer pings"), verdict);
     }
 

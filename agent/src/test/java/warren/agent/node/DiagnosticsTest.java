@@ -37,7 +37,6 @@ import warren.control.Status;
 import warren.control.WhyRequest;
 import warren.control.api.Diagnosis;
 import warren.control.api.Routes;
-import warren.control.api.RowDetail;
 
 /// Three whole agents in memory that diagnose connectivity between each other.
 @ExtendWith(FastCurves.class)
@@ -68,7 +67,7 @@ class DiagnosticsTest {
     }
 
     private static Explanation why(Agents.Agent agent, String from, String to) throws IOException {
-        return agent.daemon().call(Routes.WHY, new WhyRequest(from, to)).explanation();
+        return agent.daemon().call(Routes.WHY, new WhyRequest(from, to));
     }
 
     @Test
@@ -76,8 +75,7 @@ class DiagnosticsTest {
         String idA = a.status().node().id();
         String idB = b.status().node().id();
         MatrixRequest request = new MatrixRequest(List.of(idA, "unknown"), List.of(idB));
-        List<MatrixRow> rows =
-                c.daemon().call(Routes.MATRIX, request).stream().map(RowDetail::row).toList();
+        List<MatrixRow> rows = c.daemon().call(Routes.MATRIX, request);
         assertEquals(List.of(idA), rows.stream().map(MatrixRow::id).toList());
         assertEquals(
                 List.of(idB), rows.getFirst().cells().stream().map(MatrixRow.Cell::id).toList());
@@ -86,14 +84,8 @@ class DiagnosticsTest {
         agents.network()
                 .connect((from, to) -> !Set.of(a.host(), b.host()).equals(Set.of(from, to)));
         agents.pass(Duration.ofSeconds(30));
-        assertTrue(
-                c.daemon()
-                        .call(Routes.MATRIX, request)
-                        .getFirst()
-                        .cells()
-                        .getFirst()
-                        .cell()
-                        .down());
+        assertTrue(c.daemon().call(Routes.MATRIX, request).getFirst().cells().getFirst().down());
+
         assertEquals(List.of(), b.daemon().call(Routes.MATRIX, request));
 
         MatrixRequest tooLarge = new MatrixRequest(Collections.nCopies(17, idA), List.of());
@@ -187,17 +179,9 @@ class DiagnosticsTest {
         assertTrue(
                 container.verdict().startsWith("a reaches " + b.container() + " (a ping from a "));
         assertThrows(RefusedException.class, () -> why(a, null, "nobody"));
-        assertTrue(
-                a.daemon().call(Routes.DOCTOR).explanation().good(),
-                a.daemon().call(Routes.DOCTOR).explanation()::toString);
+        assertTrue(a.daemon().call(Routes.DOCTOR).good(), a.daemon().call(Routes.DOCTOR)::toString);
         assertEquals(
-                5,
-                a.daemon()
-                        .call(Routes.PING, new NodeRequest("b"))
-                        .report()
-                        .hops()
-                        .getFirst()
-                        .sent());
+                5, a.daemon().call(Routes.PING, new NodeRequest("b")).hops().getFirst().sent());
     }
 
     @Test
@@ -217,11 +201,10 @@ class DiagnosticsTest {
     @Test
     void doctorAndStatusNameMissingKernelFeatures() throws IOException {
         a.host().filter().lack(NftFeature.NAMED_COUNTERS);
-        Explanation minor = a.daemon().call(Routes.DOCTOR).explanation();
+        Explanation minor = a.daemon().call(Routes.DOCTOR);
         assertTrue(minor.good() && minor.toString().contains("CONFIG_NFT_OBJREF"), minor::toString);
         a.host().filter().lack(NftFeature.MASQUERADE);
-        assertTrue(
-                a.daemon().call(Routes.DOCTOR).explanation().verdict().contains("CONFIG_NFT_MASQ"));
+        assertTrue(a.daemon().call(Routes.DOCTOR).verdict().contains("CONFIG_NFT_MASQ"));
         assertEquals("nat-unavailable", a.status().findings().getFirst().code());
     }
 
@@ -242,7 +225,7 @@ class DiagnosticsTest {
         for (List<Finding> found :
                 List.of(
                         status.findings(),
-                        a.daemon().doctor().explanation().findings(),
+                        a.daemon().doctor().findings(),
                         why(a, null, "b").findings())) {
             assertEquals(
                     List.of(code), found.stream().map(Finding::code).toList(), found::toString);
@@ -281,7 +264,7 @@ class DiagnosticsTest {
             for (List<Finding> found :
                     List.of(
                             each.status().findings(),
-                            each.daemon().doctor().explanation().findings(),
+                            each.daemon().doctor().findings(),
                             why(each, null, old).findings())) {
                 assertEquals(
                         List.of("peer-replaced"),

@@ -30,11 +30,9 @@ import warren.control.LeaveRequest;
 import warren.control.Membership;
 import warren.control.NewInvitation;
 import warren.control.PeerStatus;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.api.DialRequest;
-import warren.control.api.InvitationDetail;
 import warren.control.api.Routes;
 
 /// Issuers behind symmetric NATs that connect to a public host, as whole agents in virtual time.
@@ -58,8 +56,8 @@ final class DialedInvitationTest {
         c = agents.host("c", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
         server = agents.host("server", internet, MemoryInternet.Uplink.PUBLIC);
         old.daemon().init(new InitRequest("old", null, List.of()));
-        join(b, invite(old).created().invitation());
-        join(c, invite(old).created().invitation());
+        join(b, invite(old).invitation());
+        join(c, invite(old).invitation());
         pass(30);
     }
 
@@ -67,13 +65,13 @@ final class DialedInvitationTest {
         agents.pass(Duration.ofSeconds(seconds));
     }
 
-    private static InvitationDetail invite(Agents.Agent issuer) throws IOException {
+    private static NewInvitation invite(Agents.Agent issuer) throws IOException {
         return issuer.daemon().call(Routes.CREATE_INVITATION, new InviteRequest(null, null));
     }
 
     private NewInvitation dial(Agents.Agent issuer) throws IOException {
         var request = new DialRequest(server.host().address().toString(), null);
-        return issuer.daemon().call(Routes.CREATE_DIALED_INVITATION, request).created();
+        return issuer.daemon().call(Routes.CREATE_DIALED_INVITATION, request);
     }
 
     @CanIgnoreReturnValue
@@ -138,7 +136,7 @@ final class DialedInvitationTest {
 
     @Test
     void aMemberCanLeaveAndJoinAgainWithOneInvitation() throws IOException {
-        String before = join(server, invite(old).created().invitation()).id();
+        String before = join(server, invite(old).invitation()).id();
         String invitation = dial(b).invitation();
         pass(10);
         server.leave(new LeaveRequest(false));
@@ -150,12 +148,11 @@ final class DialedInvitationTest {
         NewInvitation revoked = dial(b);
         b.daemon().call(Routes.REVOKE_INVITATION, new RevokeRequest(revoked.id()));
         assertNoLongerDials(b);
-        Problem problem =
-                assertThrows(RefusedException.class, () -> join(server, revoked.invitation()))
-                        .problem();
+        RefusedException problem =
+                assertThrows(RefusedException.class, () -> join(server, revoked.invitation()));
         assertTrue(
-                problem.retryable() && problem.line().contains("warren invite list"),
-                problem::line);
+                problem.isRetryable() && problem.getMessage().contains("warren invite list"),
+                problem::getMessage);
 
         dial(c);
         pass(3600);
@@ -165,11 +162,9 @@ final class DialedInvitationTest {
     @Test
     void aPlainInvitationFromBehindNatPointsToDialing() throws IOException {
         assertEquals(List.of(), invite(old).warnings());
-        InvitationDetail plain = invite(b);
+        NewInvitation plain = invite(b);
         assertTrue(plain.warnings().getFirst().contains("--dial"));
-        var refusal =
-                assertThrows(
-                        RefusedException.class, () -> join(server, plain.created().invitation()));
+        var refusal = assertThrows(RefusedException.class, () -> join(server, plain.invitation()));
         assertTrue(refusal.getMessage().contains("--dial"), refusal::getMessage);
     }
 

@@ -57,7 +57,7 @@ final class DisconnectedClientTest {
 
     private static PathInfo path(Agent from, Agent to) throws IOException {
         return from.daemon().call(Routes.PEERS).stream()
-                .filter(it -> it.peer().name().equals(to.name()))
+                .filter(it -> it.name().equals(to.name()))
                 .findFirst()
                 .orElseThrow()
                 .pathInfo();

@@ -46,12 +46,12 @@ import warren.cluster.node.FastCurves;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.control.ClusterContainer;
 import warren.control.DetachRequest;
 import warren.control.Explanation;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.WhyRequest;
-import warren.control.api.ContainerDetail;
 import warren.control.api.Routes;
 import warren.control.http.UnixHttp;
 import warren.net.IpAddress;
@@ -156,13 +156,10 @@ class DiscoveryAgentsTest {
             share(b, Descriptions.of(1, "one", WEB), state);
             assertEquals("one", listed());
             for (Agents.Agent node : List.of(b, c)) {
-                ContainerDetail row = node.daemon().call(Routes.CONTAINERS).getLast();
+                ClusterContainer row = node.daemon().call(Routes.CONTAINERS).getLast();
                 assertEquals(state.label(), row.readiness());
-                assertEquals(
-                        state == Readiness.UNHEALTHY ? "unhealthy" : "running",
-                        row.container().state());
-                Explanation why =
-                        node.daemon().call(Routes.WHY, new WhyRequest(null, "web")).explanation();
+                assertEquals(state == Readiness.UNHEALTHY ? "unhealthy" : "running", row.state());
+                Explanation why = node.daemon().call(Routes.WHY, new WhyRequest(null, "web"));
                 assertEquals(state != Readiness.PAUSED, why.good(), why.toString());
                 assertTrue(
                         why.steps().toString().contains(") is " + state.label()), why.toString());

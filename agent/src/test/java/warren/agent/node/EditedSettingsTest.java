@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.cluster.node.FastCurves;
+import warren.control.DoctorResult;
 import warren.control.api.Diagnosis;
-import warren.control.api.DoctorDetail;
 import warren.control.api.Route;
 import warren.control.api.Routes;
 
@@ -34,8 +34,8 @@ class EditedSettingsTest {
             assertEquals(
                     List.of("setting-invalid"),
                     daemon.status().diagnoses().stream().map(Diagnosis::code).toList());
-            DoctorDetail doctor = daemon.doctor();
-            assertFalse(doctor.explanation().good());
+            DoctorResult doctor = daemon.doctor();
+            assertFalse(doctor.good());
             assertTrue(
                     doctor.diagnoses().stream()
                             .map(Diagnosis::code)

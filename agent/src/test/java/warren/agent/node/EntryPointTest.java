@@ -60,7 +60,6 @@ class EntryPointTest {
     private static String invitation(Agent issuer) throws IOException {
         return issuer.daemon()
                 .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                .created()
                 .invitation();
     }
 
@@ -199,13 +198,14 @@ class EntryPointTest {
     void aUrlGivenToJoinIsSavedAndFollowsTheRecordsFingerprint() throws IOException {
         configure("websocket = 443\nwebsocket-url = wss://internal.example\n");
         String via = "wss://" + entry.host().address() + ":8443";
-        member.join(new JoinRequest(invitation(entry), null, List.of(), false, via));
+        member.join(new JoinRequest(invitation(entry), null, List.of(), false, via, null));
         assertEquals(
                 entry.saved().own().id() + " " + via + "\n",
                 Files.readString(member.file("entry-points")));
 
         var invalid =
-                new JoinRequest(invitation(entry), null, List.of(), false, "ws://plain.example");
+                new JoinRequest(
+                        invitation(entry), null, List.of(), false, "ws://plain.example", null);
         RefusedException refused = assertThrows(RefusedException.class, () -> member.join(invalid));
         assertTrue(refused.getMessage().contains("invalid --via"), refused.getMessage());
     }
@@ -252,7 +252,7 @@ class EntryPointTest {
 
     private Step doctorsEntryPointStep() throws IOException {
         List<Step> steps =
-                entry.daemon().call(Routes.DOCTOR).explanation().steps().stream()
+                entry.daemon().call(Routes.DOCTOR).steps().stream()
                         .filter(it -> it.about().equals("entry point"))
                         .toList();
         assertEquals(1, steps.size(), steps.toString());

@@ -23,11 +23,10 @@ import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.NodeRequest;
 import warren.control.PeerCount;
+import warren.control.PeerStatus;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
 import warren.control.api.Diagnosis;
-import warren.control.api.EphemeralJoinRequest;
-import warren.control.api.PeerDetail;
 import warren.control.api.Remedy;
 import warren.control.api.Routes;
 
@@ -56,8 +55,7 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         a.host().filter().flush();
         pass(40);
 
-        String verdict =
-                a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).explanation().verdict();
+        String verdict = a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).verdict();
         assertTrue(verdict.contains("nft is broken"), verdict);
     }
 
@@ -73,8 +71,7 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         }
         assertEquals(Map.of("b", "alive", "runner", "dead"), a.peerStates());
         assertEquals(new PeerCount(2, 1, 0), a.status().peers());
-        String verdict =
-                a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).explanation().verdict();
+        String verdict = a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).verdict();
         assertTrue(verdict.contains("it is an ephemeral node"), verdict);
         assertThrows(RefusedException.class, () -> b.attach(ADDRESS));
 
@@ -356,8 +353,7 @@ class EphemeralNodesTest extends TwoPermanentNodes {
                 new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "runner", List.of()));
         pass(30);
 
-        assertTrue(
-                a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).explanation().good());
+        assertTrue(a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).good());
         assertThrows(
                 RefusedException.class,
                 () -> a.daemon().call(Routes.EVICT, new NodeRequest("runner")));
@@ -376,8 +372,8 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         runner.daemon().call(Routes.ROTATE_KEY);
         pass(20);
 
-        for (PeerDetail peer : a.daemon().call(Routes.PEERS)) {
-            boolean isRunner = peer.peer().name().equals("runner");
+        for (PeerStatus peer : a.daemon().call(Routes.PEERS)) {
+            boolean isRunner = peer.name().equals("runner");
             assertEquals(isRunner, peer.ephemeral());
             assertEquals(isRunner ? (Long) 60L : null, peer.forgetAfterSeconds());
         }
@@ -389,22 +385,21 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         String invitation =
                 a.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                        .created()
                         .invitation();
         JoinRequest join = new JoinRequest(invitation, null, List.of());
 
         assertTrue(
                 runner.daemon()
-                        .call(Routes.JOIN_EPHEMERAL, new EphemeralJoinRequest(join, 60))
+                        .call(Routes.JOIN_EPHEMERAL, Agents.ephemeral(join, 60))
                         .get()
                         .alreadyMember());
         assertTrue(runner.daemon().call(Routes.JOIN, join).get().alreadyMember());
-        assertRefused("with --forget-after 60s", runner, new EphemeralJoinRequest(join, 61));
-        assertRefused("as a permanent node", b, new EphemeralJoinRequest(join, 60));
-        assertRefused("must be from 1", runner, new EphemeralJoinRequest(join, 0));
+        assertRefused("with --forget-after 60s", runner, Agents.ephemeral(join, 61));
+        assertRefused("as a permanent node", b, Agents.ephemeral(join, 60));
+        assertRefused("must be from 1", runner, Agents.ephemeral(join, 0));
     }
 
-    private static void assertRefused(String reason, Agent agent, EphemeralJoinRequest request) {
+    private static void assertRefused(String reason, Agent agent, JoinRequest request) {
         String message =
                 assertThrows(
                                 RefusedException.class,
@@ -434,7 +429,6 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         String invitation =
                 c.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                        .created()
                         .invitation();
         assertTrue(
                 runner.daemon()

@@ -21,21 +21,21 @@ import warren.cluster.node.ExtremeValues;
 import warren.control.ContainerRule;
 import warren.control.ContainerStatus;
 import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
 import warren.control.MemberQuestion;
 import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
 import warren.control.NodeRequest;
+import warren.control.PathSide;
 import warren.control.PingReport;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.control.api.CancelledInvitation;
 import warren.control.api.Placement;
-import warren.control.api.PortDetail;
+import warren.control.api.PortReport;
 import warren.control.api.Routes;
-import warren.control.api.RowDetail;
-import warren.control.api.SideDetail;
-import warren.control.api.StepDetail;
-import warren.control.api.WhyDetail;
+import warren.control.api.StepResult;
 import warren.net.IpAddress;
 
 /// A malicious member's diagnostic requests to one victim, and its responses to all nodes.
@@ -83,7 +83,7 @@ final class ExtremeDiagnostics {
     /// Sends one request that the victim must answer, and one with arbitrary arguments.
     void ask(Ask ask) {
         String target = victim.container() + (ask == Ask.ACCESS ? " :65535/udp" : "");
-        send(MemberQuestion.about(ask, ask == Ask.WHY ? "" : ids.getLast(), target));
+        send(new MemberQuestion(ask, ask == Ask.WHY ? "" : ids.getLast(), target, null));
         send(
                 new MemberQuestion(
                         ask,
@@ -141,13 +141,13 @@ final class ExtremeDiagnostics {
     private byte[] response(Ask ask) {
         return switch (ask) {
             case ECHO -> record(ContainerStatus.class).json();
-            case SIDE -> record(SideDetail.class).json();
-            case WHY -> record(WhyDetail.class).json();
+            case SIDE -> record(PathSide.class).json();
+            case WHY -> record(WhyResult.class).json();
             case PING -> record(PingReport.class).json();
-            case ACCESS -> record(PortDetail.class).json();
+            case ACCESS -> record(PortReport.class).json();
             case PLACEMENT -> record(Placement.class).json();
-            case KNOCK -> record(StepDetail.class).json();
-            case PATHS -> record(RowDetail.class).json();
+            case KNOCK -> record(StepResult.class).json();
+            case PATHS -> record(MatrixRow.class).json();
             case INVITATIONS -> Message.json(List.of(record(CancelledInvitation.class)));
             case RULES -> Message.json(List.of(record(ContainerRule.class)));
         };

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.Agent;
 import warren.agent.kernel.FakeKernel;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.FastCurves;
@@ -30,7 +31,6 @@ import warren.control.PeerStatus;
 import warren.control.RefusedException;
 import warren.control.Status;
 import warren.control.api.Diagnosis;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Routes;
 import warren.linux.route.Route;
 import warren.linux.route.RtnetlinkConstants;
@@ -147,7 +147,6 @@ class FailedJoinTest {
         return new JoinRequest(
                 member.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                        .created()
                         .invitation(),
                 "late",
                 List.of());
@@ -155,8 +154,8 @@ class FailedJoinTest {
 
     /// Checks the refusal, and that `status` repeats its parts.
     private void assertFailure(JoinRequest request, String summary, String firstRemedy) {
-        RefusalDetail refusal =
-                RefusalDetail.of(assertThrows(RefusedException.class, () -> late.join(request)));
+        Diagnosis refusal =
+                Diagnosis.of(assertThrows(RefusedException.class, () -> late.join(request)));
         assertEquals("cannot join: " + summary, refusal.summary());
         assertTrue(refusal.remedies().getFirst().line().contains(firstRemedy), refusal::toString);
         assertEquals(
@@ -181,9 +180,8 @@ class FailedJoinTest {
                         .build());
 
         for (JoinRequest request : List.of(join, invitation())) {
-            RefusalDetail refusal =
-                    RefusalDetail.of(
-                            assertThrows(RefusedException.class, () -> late.join(request)));
+            Diagnosis refusal =
+                    Diagnosis.of(assertThrows(RefusedException.class, () -> late.join(request)));
             assertEquals(
                     "cannot join: the overlay network 10.100.0.0/16 overlaps this host's route 10.100.7.0/24 dev eth7",
                     refusal.summary());

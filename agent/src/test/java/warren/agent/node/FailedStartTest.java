@@ -139,7 +139,7 @@ class FailedStartTest {
             InitRequest init = new InitRequest("late", null, List.of(endpoint));
             RefusedException e =
                     assertThrows(RefusedException.class, () -> late.control().init(init), endpoint);
-            assertFalse(e.problem().error().isBlank(), endpoint);
+            assertFalse(e.problem().cause().isBlank(), endpoint);
             assertNoNode();
         }
     }

@@ -101,7 +101,7 @@ final class FalseDenialTest {
                 assertThrows(
                         RefusedException.class,
                         () -> a.daemon().call(Routes.EVICT, liar.request()));
-        assertTrue(String.valueOf(refusal.problem().hint()).contains("evict NODE --force"));
+        assertTrue(String.valueOf(refusal.problem().remedy()).contains("evict NODE --force"));
 
         a.daemon().call(Routes.FORCE_EVICT, liar.request());
         b.restart();

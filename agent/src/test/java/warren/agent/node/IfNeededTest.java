@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,7 +24,6 @@ import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.api.ForgetRequest;
-import warren.control.api.JoinOptions;
 import warren.control.api.Outcome;
 import warren.control.api.Route;
 import warren.control.api.Routes;
@@ -69,17 +69,17 @@ class IfNeededTest extends TwoPermanentNodes {
     void joinWithATokenEvenIfItsMemberIsDownOrItsSecretIsOld() throws IOException {
         Agents.Agent c = agents.new Agent("c");
         var join = new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "c", List.of());
-        var request = new JoinOptions(join, null);
+        var request = join;
         twice(c, Routes.JOIN_IF_NEEDED, request);
         assertRefused("already", c, Routes.JOIN, join);
-        assertRefused("permanent", c, Routes.JOIN_IF_NEEDED, new JoinOptions(join, 60L));
+        assertRefused("permanent", c, Routes.JOIN_IF_NEEDED, Agents.ephemeral(join, 60L));
         assertRefused("is a node of cluster", agents.init("other"), Routes.JOIN_IF_NEEDED, request);
 
         a.daemon().call(Routes.ROTATE_SECRET);
         pass(20);
         agents.cutOff(c);
         pass(60);
-        assertTrue(c.daemon().call(Routes.JOIN_IF_NEEDED, request).isUnchanged());
+        assertFalse(c.daemon().call(Routes.JOIN_IF_NEEDED, request).changed());
     }
 
     @Test
@@ -87,7 +87,7 @@ class IfNeededTest extends TwoPermanentNodes {
         var join = new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "b", List.of());
         a.daemon().call(Routes.EVICT, new NodeRequest("b"));
         pass(60);
-        assertRefused("evicted", b, Routes.JOIN_IF_NEEDED, new JoinOptions(join, null));
+        assertRefused("evicted", b, Routes.JOIN_IF_NEEDED, join);
         assertRefused("evicted", b, Routes.INIT_IF_NEEDED, new InitRequest(null, null, List.of()));
     }
 
@@ -97,7 +97,6 @@ class IfNeededTest extends TwoPermanentNodes {
         String invitation =
                 a.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                        .created()
                         .invitation();
         c.join(new JoinRequest(invitation, "WEB1", List.of("WEB1.example")));
         assertTrue(
@@ -109,7 +108,7 @@ class IfNeededTest extends TwoPermanentNodes {
     void leave() throws IOException {
         twice(b, Routes.LEAVE_IF_NEEDED, new LeaveRequest(false));
         assertRefused("not a node", b, Routes.LEAVE, new LeaveRequest(false));
-        assertTrue(b.daemon().call(Routes.LEAVE, new LeaveRequest(true)).isUnchanged());
+        assertFalse(b.daemon().call(Routes.LEAVE, new LeaveRequest(true)).changed());
     }
 
     @Test
@@ -134,7 +133,7 @@ class IfNeededTest extends TwoPermanentNodes {
                 outcomes.getFirst().get().nodes().stream().map(NodeRef::name).toList());
         assertRefused(
                 "is alive", a, Routes.FORGET_IF_NEEDED, new ForgetRequest(List.of("b"), null));
-        assertTrue(a.daemon().call(Routes.FORGET, new NodeRequest("dead")).isUnchanged());
+        assertFalse(a.daemon().call(Routes.FORGET, new NodeRequest("dead")).changed());
         assertRefused("no node named", a, Routes.FORGET, new NodeRequest("unknown"));
     }
 

@@ -43,12 +43,12 @@ import warren.control.LeaveRequest;
 import warren.control.Membership;
 import warren.control.NewInvitation;
 import warren.control.NodeRequest;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.Status;
 import warren.control.api.CancellationReport;
 import warren.control.api.CancelledInvitation;
+import warren.control.api.ErrorResponse;
 import warren.control.api.Routes;
 
 /// Invitations on in-memory machines with real state files.
@@ -395,7 +395,7 @@ final class InvitationsTest {
     }
 
     private NewInvitation invite(int uses) throws IOException {
-        return api().call(Routes.CREATE_INVITATION, new InviteRequest(120L, uses)).created();
+        return api().call(Routes.CREATE_INVITATION, new InviteRequest(120L, uses));
     }
 
     private static Membership join(Agents.Agent agent, NewInvitation invitation)
@@ -403,10 +403,12 @@ final class InvitationsTest {
         return agent.join(new JoinRequest(invitation.invitation(), agent.name(), List.of()));
     }
 
-    private static Problem refusal(String reason, Agents.Agent agent, NewInvitation invitation) {
-        Problem problem =
-                assertThrows(RefusedException.class, () -> join(agent, invitation)).problem();
-        assertTrue(problem.error().contains(reason), problem::line);
+    private static ErrorResponse refusal(
+            String reason, Agents.Agent agent, NewInvitation invitation) {
+        ErrorResponse problem =
+                ErrorResponse.of(
+                        assertThrows(RefusedException.class, () -> join(agent, invitation)));
+        assertTrue(problem.error().contains(reason), problem::error);
         return problem;
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.join.FailedDial;
 import warren.agent.join.FailedDial.Cause;
 import warren.agent.join.JoinAddress;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
 import warren.net.WebSocketUrl;
 import warren.websocket.DialException;
@@ -45,7 +45,7 @@ final class JoinCauseTest {
         for (Cause second : Cause.values()) {
             FailedDial a = dial("203.0.113.7", first);
             FailedDial b = dial("203.0.113.8", second);
-            RefusalDetail refusal = JoinSamples.explain(a, b);
+            Diagnosis refusal = JoinSamples.explain(a, b);
             assertEquals(Set.of(a.line(), b.line()), Set.copyOf(refusal.evidence()));
             assertEquals(advice(a, b), advice(b, a));
             assertTrue(!refusal.remedies().isEmpty() && refusal.remedies().size() <= 3);

@@ -22,8 +22,8 @@ import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
 import warren.control.PeerCount;
-import warren.control.Problem;
 import warren.control.RefusedException;
+import warren.control.api.ErrorResponse;
 import warren.control.api.Routes;
 
 /// `warren join` on a node that already belongs to that cluster.
@@ -118,7 +118,8 @@ final class JoinOnMemberTest {
     void repeatingAJoinWithTheSameOptionsSucceeds() throws IOException {
         Agents.Agent c = agents.new Agent("c");
         JoinRequest request =
-                new JoinRequest(invite(), "c", List.of(c.host().address().toString()), true);
+                new JoinRequest(
+                        invite(), "c", List.of(c.host().address().toString()), true, null, null);
         assertEquals(c.join(request).withAlreadyMember(), c.join(request));
     }
 
@@ -151,7 +152,9 @@ final class JoinOnMemberTest {
         String invitation = invite();
         refusal("cannot be renamed", new JoinRequest(invitation, "c", List.of()));
         refusal("warren endpoint --set", new JoinRequest(invitation, null, List.of("192.0.2.1")));
-        refusal("allow-overlap = on", new JoinRequest(invitation, null, List.of(), true));
+        refusal(
+                "allow-overlap = on",
+                new JoinRequest(invitation, null, List.of(), true, null, null));
         refusal("invalid --via", request(invitation, "a b"));
     }
 
@@ -176,21 +179,20 @@ final class JoinOnMemberTest {
     private String invite() throws IOException {
         return a.daemon()
                 .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                .created()
                 .invitation();
     }
 
     private static JoinRequest request(String token, @Nullable String via) {
-        return new JoinRequest(token, null, List.of(), false, via);
+        return new JoinRequest(token, null, List.of(), false, via, null);
     }
 
     private Membership join(String token, @Nullable String via) throws IOException {
         return b.join(request(token, via));
     }
 
-    private Problem refusal(String text, JoinRequest request) {
+    private ErrorResponse refusal(String text, JoinRequest request) {
         RefusedException e = assertThrows(RefusedException.class, () -> b.join(request));
         assertTrue(e.getMessage().contains(text), e::getMessage);
-        return e.problem();
+        return ErrorResponse.of(e);
     }
 }

@@ -10,7 +10,6 @@ import warren.agent.join.JoinAddress;
 import warren.agent.join.JoinDialer;
 import warren.cluster.node.HostPort;
 import warren.control.api.Diagnosis;
-import warren.control.api.RefusalDetail;
 import warren.net.IpAddress;
 
 /// The problems of a host that has failed to join or to start its node.
@@ -47,10 +46,11 @@ public final class JoinSamples {
     }
 
     /// The refusal of an invitation on a host that has only IPv4.
-    static RefusalDetail explain(FailedDial... dials) {
+    static Diagnosis explain(FailedDial... dials) {
         return JoinCause.explain(
-                new JoinDialer.NotJoinedException(List.of(dials)),
-                Credential.INVITATION,
-                List.of(IpAddress.parse("192.168.0.9")));
+                        new JoinDialer.NotJoinedException(List.of(dials)),
+                        Credential.INVITATION,
+                        List.of(IpAddress.parse("192.168.0.9")))
+                .problem();
     }
 }

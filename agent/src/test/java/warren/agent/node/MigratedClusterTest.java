@@ -129,7 +129,6 @@ final class MigratedClusterTest {
         String invitation =
                 node("a")
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                        .created()
                         .invitation();
         Agents.Agent invited = agents.new Agent("invited");
         invited.join(new JoinRequest(invitation, "invited", List.of()));
@@ -175,7 +174,7 @@ final class MigratedClusterTest {
         for (String name : List.of("a", "b", "c")) {
             assertEquals(
                     List.of("alive", "alive"),
-                    node(name).call(Routes.PEERS).stream().map(it -> it.peer().state()).toList(),
+                    node(name).call(Routes.PEERS).stream().map(it -> it.state()).toList(),
                     name);
             assertEquals(secret, node(name).call(Routes.SECRET).epoch());
             assertEquals(

@@ -45,7 +45,7 @@ final class NewerStateTest {
                 Map<String, String> before = StateSamples.contents(directory);
                 Daemon daemon = agents.new Agent(machine).daemon();
 
-                assertAdvice(daemon.status().status().problems().toString());
+                assertAdvice(daemon.status().problems().toString());
                 assertRefused(() -> daemon.init(new InitRequest("x", null, List.of())));
                 assertRefused(
                         () -> daemon.call(Routes.JOIN, new JoinRequest("token", "x", List.of())));

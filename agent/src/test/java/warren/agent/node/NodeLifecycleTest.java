@@ -107,7 +107,7 @@ class NodeLifecycleTest {
         String problem = c.status().problems().getFirst();
         assertTrue(problem.contains("open TCP port 51820"), problem);
         assertTrue(problem.contains("only private addresses"), problem);
-        c.join(new JoinRequest(token, "c", List.of(), false, "192.168.0.2"));
+        c.join(new JoinRequest(token, "c", List.of(), false, "192.168.0.2", null));
         assertFalse(c.diagnoses().stream().anyMatch(ProblemCode.JOIN_FAILED::matches));
     }
 

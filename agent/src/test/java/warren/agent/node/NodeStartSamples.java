@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.SaveException;
+import warren.agent.store.StateProblems;
 import warren.control.api.Diagnosis;
 
 /// Problems that appear before or while a node starts, for `ProblemTextTest`.
@@ -16,7 +16,7 @@ public final class NodeStartSamples {
     public static List<Diagnosis> all() {
         var inUse = new IOException("Address already in use by nginx (PID 812)");
         var full =
-                new SaveException(
+                StateProblems.notSaved(
                         Path.of("/var/lib/warren/records"),
                         "No space left on device",
                         new IOException());

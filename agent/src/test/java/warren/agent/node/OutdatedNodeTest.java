@@ -252,7 +252,6 @@ final class OutdatedNodeTest {
     private static String invite(Agents.Agent agent) throws IOException {
         return agent.daemon()
                 .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                .created()
                 .invitation();
     }
 

@@ -58,7 +58,7 @@ final class RecordLimitsTest {
         Daemon daemon = agents.new Agent("b").daemon();
         assertTooLong(() -> daemon.init(new InitRequest("b", null, endpoints(240))));
         assertTooLong(() -> daemon.call(Routes.JOIN, new JoinRequest(token, "b", endpoints(240))));
-        assertEquals(Status.State.UNINITIALISED, daemon.status().status().state());
+        assertEquals(Status.State.UNINITIALISED, daemon.status().state());
         assertEquals(List.of(), seed.call(Routes.PEERS));
     }
 

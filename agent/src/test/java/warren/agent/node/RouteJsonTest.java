@@ -21,10 +21,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import warren.agent.problem.Refusal;
+import warren.agent.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.ErrorResponse;
 import warren.control.api.Route;
 import warren.control.api.Routes;
 
@@ -203,9 +203,9 @@ final class RouteJsonTest {
         try {
             response = "200 " + new String(respond(agent, route, request), UTF_8);
         } catch (RefusedException e) {
-            response = "409 " + RefusalDetail.of(e).jsonText();
+            response = "409 " + ErrorResponse.of(e).jsonText();
         } catch (IOException e) {
-            response = "500 " + Refusal.detail(e).jsonText();
+            response = "500 " + ErrorResponse.of(e).jsonText();
         }
         lines.add((agent.name() + ": " + name + " " + request).strip());
         lines.add(withoutVariableParts(response));
@@ -219,9 +219,11 @@ final class RouteJsonTest {
         return route.response().writer().apply(agent.daemon().call(route, parsed));
     }
 
-    /// Removes what depends on the build, or on where the test runs.
+    /// Removes what depends on the build, on the size of the messages between agents, or on
+    /// where the test runs.
     private String withoutVariableParts(String response) {
         return response.replace(directory.toString(), "DIRECTORY")
+                .replaceAll("\"([rt]xBytes)\":[1-9][0-9]*", "\"$1\":\"COUNT\"")
                 .replaceAll("\"(version|commit)\":(null|\"[^\"]*\")", "\"$1\":\"BUILD\"");
     }
 

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.Agent;
 import warren.agent.host.MemoryHost;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.Refusal;
 import warren.agent.store.NodeFiles;
 import warren.cluster.node.FastCurves;
 import warren.cluster.secret.ClusterSecret;
@@ -38,10 +37,9 @@ import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
-import warren.control.api.JoinOptions;
+import warren.control.api.ErrorResponse;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
 import warren.control.api.SecretFileStatus;
@@ -81,8 +79,13 @@ final class SecretFileTest {
             throws IOException {
         var request =
                 new JoinRequest(
-                        secret, agent.name(), List.of(), false, via.host().address().toString());
-        return agent.daemon().call(Routes.JOIN_WITH_SECRET, new JoinOptions(request, null));
+                        secret,
+                        agent.name(),
+                        List.of(),
+                        false,
+                        via.host().address().toString(),
+                        null);
+        return agent.daemon().call(Routes.JOIN_WITH_SECRET, request);
     }
 
     private List<Agents.Agent> cluster(int size) throws IOException {
@@ -115,8 +118,10 @@ final class SecretFileTest {
     }
 
     private static void assertRefused(String reason, Executable request) {
-        Problem problem = assertThrows(RefusedException.class, request).problem();
-        assertTrue(problem.line().contains(reason) && !problem.retryable(), problem::line);
+        RefusedException problem = assertThrows(RefusedException.class, request);
+        assertTrue(
+                problem.getMessage().contains(reason) && !problem.isRetryable(),
+                problem::getMessage);
     }
 
     /// Each host names any earlier host, and is unreachable until it boots.
@@ -147,7 +152,7 @@ final class SecretFileTest {
         try {
             assertTrue((via == null ? init(agent, secret) : join(agent, secret, via)).changed());
         } catch (IOException e) {
-            assertTrue(Refusal.reason(e).retryable(), "seed " + seed + ": " + e);
+            assertTrue(ErrorResponse.of(e).retryable(), "seed " + seed + ": " + e);
             agents.network().after(Duration.ofSeconds(2), () -> provision(agent, via));
         }
     }
@@ -163,8 +168,8 @@ final class SecretFileTest {
         }
         first.restart();
 
-        assertTrue(init(first, secret).isUnchanged());
-        assertTrue(join(nodes.getLast(), secret, first).isUnchanged());
+        assertFalse(init(first, secret).changed());
+        assertFalse(join(nodes.getLast(), secret, first).changed());
         assertEquals(1 + rotations, first.daemon().call(Routes.SECRET).epoch());
         assertOneCluster();
         if (rotations > 0) {
@@ -204,7 +209,7 @@ final class SecretFileTest {
                     "seed " + seed + ", minute " + minute);
         }
         assertLateHostIsRefused(first);
-        assertTrue(join(member, secret, first).isUnchanged());
+        assertFalse(join(member, secret, first).changed());
         assertEquals(Map.of("n0", "dead", "n1", "alive"), member.peerStates());
         assertEquals(List.of(), first.peers());
 
@@ -370,14 +375,14 @@ final class SecretFileTest {
     @Test
     void aRepeatedInitCannotChangeTheLifetime() throws IOException {
         Agents.Agent first = shortLived(1).getFirst();
-        assertTrue(init(first, 300L, false).isUnchanged());
-        assertTrue(init(first, secret).isUnchanged());
+        assertFalse(init(first, 300L, false).changed());
+        assertFalse(init(first, secret).changed());
         assertRefused("another --rotate-after", () -> init(first, 60L, false));
         assertRefused("another --rotate-after", () -> init(first, null, true));
         assertRefused("from 1 to", () -> init(first, 0L, false));
         assertRefused("either", () -> init(first, 300L, true));
         assertEpochAfter(6, 2);
-        assertTrue(init(first, 300L, false).isUnchanged());
+        assertFalse(init(first, 300L, false).changed());
     }
 
     private void add(String name, Agents.Agent member, boolean invited) throws IOException {
@@ -385,7 +390,6 @@ final class SecretFileTest {
                 invited
                         ? member.daemon()
                                 .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
-                                .created()
                                 .invitation()
                         : member.daemon().call(Routes.TOKEN).token();
         agents.new Agent(name).join(new JoinRequest(credential, name, List.of()));

@@ -20,11 +20,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.kernel.NodeNetwork;
 import warren.cluster.node.FastCurves;
+import warren.control.DoctorResult;
 import warren.control.NodeRequest;
 import warren.control.PingReport;
 import warren.control.api.Diagnosis;
-import warren.control.api.DoctorDetail;
-import warren.control.api.PingDetail;
 import warren.control.api.Routes;
 
 /// `ping`, `doctor` and `status` on slow and narrow paths.
@@ -57,8 +56,8 @@ class SlowPathTest {
     void pingReachesASlowPeer(int millis, int afterSeconds) throws IOException {
         slowDown(millis, afterSeconds);
         long startNanos = a.host().nanoTime();
-        PingDetail ping = ping("b");
-        PingReport.Hop hop = ping.report().hops().getFirst();
+        PingReport ping = ping("b");
+        PingReport.Hop hop = ping.hops().getFirst();
         assertEquals(hop.sent(), hop.micros().size());
         assertEquals("slow-path", ping.diagnosis().code());
         assertWithin(Duration.ofSeconds(15), startNanos);
@@ -69,10 +68,10 @@ class SlowPathTest {
     void doctorPassesWithAnAdvisory(int millis, int afterSeconds) throws IOException {
         slowDown(millis, afterSeconds);
         long startNanos = a.host().nanoTime();
-        DoctorDetail report = a.daemon().call(Routes.DOCTOR);
+        DoctorResult report = a.daemon().call(Routes.DOCTOR);
         assertEquals(
                 List.of("slow-path"), report.diagnoses().stream().map(Diagnosis::code).toList());
-        assertTrue(report.explanation().good());
+        assertTrue(report.good());
         assertWithin(Duration.ofSeconds(17), startNanos);
     }
 
@@ -119,9 +118,9 @@ class SlowPathTest {
 
     @Test
     void pingReportsASizeThatPasses() throws IOException {
-        assertEquals(1420, ping(b.container().toString()).report().mtu());
+        assertEquals(1420, ping(b.container().toString()).mtu());
         agents.network().filterTunnels(NodeNetwork.DEVICE_MTU);
-        assertEquals(NodeNetwork.DEVICE_MTU, ping(b.container().toString()).report().mtu());
+        assertEquals(NodeNetwork.DEVICE_MTU, ping(b.container().toString()).mtu());
         agents.network().filterTunnels(1000);
         assertEquals("mtu-black-hole", ping(b.container().toString()).diagnosis().code());
     }
@@ -131,7 +130,7 @@ class SlowPathTest {
         agents.pass(Duration.ofSeconds(seconds));
     }
 
-    private PingDetail ping(String target) throws IOException {
+    private PingReport ping(String target) throws IOException {
         return a.daemon().call(Routes.PING, new NodeRequest(target));
     }
 

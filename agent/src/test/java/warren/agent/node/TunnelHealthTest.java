@@ -63,7 +63,6 @@ class TunnelHealthTest {
                 code,
                 a.daemon()
                         .call(Routes.WHY, new WhyRequest(null, "b"))
-                        .explanation()
                         .findings()
                         .getFirst()
                         .code());
@@ -83,7 +82,7 @@ class TunnelHealthTest {
         agents.network().filterTunnels(Integer.MAX_VALUE);
         a.host().losePings(70);
 
-        var why = a.daemon().call(Routes.WHY, new WhyRequest(null, "b")).explanation();
+        var why = a.daemon().call(Routes.WHY, new WhyRequest(null, "b"));
 
         assertTrue(why.verdict().contains("b answers only 6 of 20 pings"), why::verdict);
     }
@@ -94,10 +93,10 @@ class TunnelHealthTest {
         pass(5);
         var request = new WhyRequest(null, b.container().toString());
         b.kill();
-        assertTrue(a.daemon().call(Routes.WHY, request).explanation().good());
+        assertTrue(a.daemon().call(Routes.WHY, request).good());
 
         agents.network().filterTunnels(1300);
-        var why = a.daemon().call(Routes.WHY, request).explanation();
+        var why = a.daemon().call(Routes.WHY, request);
         assertEquals("mtu-black-hole", why.findings().getFirst().code(), why::verdict);
     }
 
@@ -108,10 +107,7 @@ class TunnelHealthTest {
         RefusedException refusal =
                 assertThrows(
                         RefusedException.class,
-                        () ->
-                                a.daemon()
-                                        .call(Routes.WHY, new WhyRequest(null, "db"))
-                                        .explanation());
+                        () -> a.daemon().call(Routes.WHY, new WhyRequest(null, "db")));
         String line = refusal.problem().line();
         assertTrue(line.contains("containers on b, which it does not reach"), line);
     }
@@ -122,10 +118,7 @@ class TunnelHealthTest {
         a.configure("transport = websocket");
         pass(30);
         assertTrue(problems().contains("no-entry-point"), problems()::toString);
-        var local =
-                a.daemon()
-                        .call(Routes.WHY, new WhyRequest(null, a.container().toString()))
-                        .explanation();
+        var local = a.daemon().call(Routes.WHY, new WhyRequest(null, a.container().toString()));
         assertTrue(local.good(), local::toString);
     }
 

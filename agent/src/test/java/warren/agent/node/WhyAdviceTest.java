@@ -27,10 +27,10 @@ import warren.agent.container.Readiness;
 import warren.cluster.node.FastCurves;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.control.api.Attempt;
 import warren.control.api.Remedy;
 import warren.control.api.Routes;
-import warren.control.api.WhyDetail;
 
 /// What `warren why` advises about a paused or mistyped destination. `web` runs on a.
 @ExtendWith(FastCurves.class)
@@ -52,7 +52,7 @@ class WhyAdviceTest {
         agents.pass(Duration.ofSeconds(20));
     }
 
-    private WhyDetail why(String to) throws IOException {
+    private WhyResult why(String to) throws IOException {
         return b.daemon().call(Routes.WHY, new WhyRequest("web", to));
     }
 
@@ -81,7 +81,7 @@ class WhyAdviceTest {
         agents.pass(Duration.ofSeconds(20));
 
         for (String to : List.of("db", "db:80", "db:53/udp")) {
-            WhyDetail why = why(to);
+            WhyResult why = why(to);
             assertEquals(
                     Attempt.Outcome.STALLS, why.attempts().getFirst().outcome(), why::jsonText);
             assertEquals(
@@ -131,7 +131,7 @@ class WhyAdviceTest {
         var refused =
                 assertThrows(RefusedException.class, () -> b.daemon().call(Routes.WHY, swapped));
 
-        assertEquals("the source " + source + " cannot have a port", refused.problem().error());
+        assertEquals("the source " + source + " cannot have a port", refused.problem().cause());
     }
 
     @ParameterizedTest

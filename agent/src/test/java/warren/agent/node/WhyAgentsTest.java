@@ -30,11 +30,11 @@ import warren.control.NetworkRequest;
 import warren.control.RefusedException;
 import warren.control.Step;
 import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
 import warren.control.api.Routes;
-import warren.control.api.WhyDetail;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -75,13 +75,13 @@ class WhyAgentsTest {
         return container;
     }
 
-    private static WhyDetail why(Agents.Agent on, String from, String to) throws IOException {
+    private static WhyResult why(Agents.Agent on, String from, String to) throws IOException {
         return on.daemon().call(Routes.WHY, new WhyRequest(from, to));
     }
 
     /// Asks on every node. Each expected row is a node and an outcome, as in "b CONNECTED".
-    private WhyDetail assertRows(String from, String to, String... rows) throws IOException {
-        WhyDetail last = null;
+    private WhyResult assertRows(String from, String to, String... rows) throws IOException {
+        WhyResult last = null;
         for (Agents.Agent on : agents.all()) {
             last = why(on, from, to);
             assertEquals(
@@ -90,19 +90,19 @@ class WhyAgentsTest {
                     last::jsonText);
             assertEquals(
                     Stream.of(rows).allMatch(it -> it.endsWith("CONNECTED")),
-                    last.explanation().good(),
+                    last.good(),
                     last::jsonText);
         }
         return last;
     }
 
-    private static void assertSays(String text, WhyDetail why) {
-        assertTrue(why.explanation().verdict().contains(text), why.explanation()::verdict);
+    private static void assertSays(String text, WhyResult why) {
+        assertTrue(why.verdict().contains(text), why::verdict);
     }
 
     @Test
     void theSourcesOwnNodeConnectsOnceFromTheContainer() throws IOException {
-        WhyDetail why = why(c, "web", "db:80");
+        WhyResult why = why(c, "web", "db:80");
 
         assertEquals("web reaches db:80", why.headline());
         assertEquals(
@@ -132,10 +132,10 @@ class WhyAgentsTest {
     void aConnectionDisprovesWhatUnansweredPingsSuggest() throws IOException {
         b.host().dropPings();
 
-        WhyDetail why = assertRows("web", "db:80", "b CONNECTED");
+        WhyResult why = assertRows("web", "db:80", "b CONNECTED");
 
         assertEquals(List.of(), why.diagnoses());
-        assertEquals(List.of(), why.explanation().steps().stream().filter(Step::isBad).toList());
+        assertEquals(List.of(), why.steps().stream().filter(Step::isBad).toList());
         assertNull(why.attempts().getFirst().mtu(), "no size was shown to pass");
     }
 
@@ -154,7 +154,7 @@ class WhyAgentsTest {
         server(b, "app", "none");
         pass(5);
 
-        WhyDetail why = assertRows("web", "app:80", "a CONNECTED", "b REFUSED_BY_RULE");
+        WhyResult why = assertRows("web", "app:80", "a CONNECTED", "b REFUSED_BY_RULE");
         assertEquals("web reaches app:80 on only 1 of 2 connections", why.headline());
         assertEquals("b", why.causeList().getFirst().node());
         assertRows("web", "app.nearest.warren.internal:80", "a CONNECTED");
@@ -171,7 +171,7 @@ class WhyAgentsTest {
         agents.network().connect((one, other) -> one != b.host() && other != b.host());
         pass(40);
 
-        WhyDetail why = why(a, "web", "db:80");
+        WhyResult why = why(a, "web", "db:80");
 
         assertEquals("web reaches db:80 on only 1 of 2 connections", why.headline());
         assertTrue(why.evidence().getLast().endsWith("not reachable: db on b"), why::jsonText);
@@ -331,9 +331,9 @@ class WhyAgentsTest {
                         });
 
         assertTrue(refused.getMessage().startsWith("a has tried too many"), refused::getMessage);
-        assertTrue(why(a, "web", "db:80").explanation().good());
+        assertTrue(why(a, "web", "db:80").good());
         pass(1);
-        assertTrue(why(c, "web", "db:80").explanation().good());
+        assertTrue(why(c, "web", "db:80").good());
     }
 
     @ParameterizedTest
@@ -342,7 +342,7 @@ class WhyAgentsTest {
         agents.network().slowDown(Duration.ofMillis(millis));
 
         for (String to : List.of("db:80", "db", "b")) {
-            WhyDetail why = assertRows("web", to, "b CONNECTED");
+            WhyResult why = assertRows("web", to, "b CONNECTED");
             assertEquals(
                     List.of("slow-path"), why.diagnoses().stream().map(Diagnosis::code).toList());
         }
@@ -354,7 +354,7 @@ class WhyAgentsTest {
     void aSlowPathThatPausesIsNotTakenForABrokenPath(int askAfterSeconds) throws IOException {
         agents.network().slowDown(Duration.ofSeconds(2));
         pass(40);
-        assertTrue(why(a, "web", "db:80").explanation().good());
+        assertTrue(why(a, "web", "db:80").good());
 
         assertFindsClosedPortDespitePause(Duration.ofSeconds(13), askAfterSeconds);
     }
@@ -375,7 +375,7 @@ class WhyAgentsTest {
         agents.network().pause(pause);
         pass(askAfterSeconds);
 
-        WhyDetail why = why(a, "web", db.address() + ":81");
+        WhyResult why = why(a, "web", db.address() + ":81");
 
         assertEquals(
                 Attempt.Outcome.NOTHING_LISTENS,
@@ -388,9 +388,9 @@ class WhyAgentsTest {
         agents.cutOff(b);
         pass(40);
 
-        WhyDetail why = why(a, "web", db.address() + ":80");
+        WhyResult why = why(a, "web", db.address() + ":80");
 
-        assertFalse(why.explanation().good(), why::jsonText);
+        assertFalse(why.good(), why::jsonText);
         assertEquals(
                 List.of(web.address() + " " + db.address() + ":80"),
                 a.host().namespaces().attempts);
@@ -410,12 +410,12 @@ class WhyAgentsTest {
         agents.network().slowDown(Duration.ofSeconds(roundTripSeconds));
         pass(40);
         if (measured) {
-            assertTrue(why(a, "web", "db:80").explanation().good());
+            assertTrue(why(a, "web", "db:80").good());
         }
 
         agents.network().pause(Duration.ofMinutes(1));
         long startNanos = a.host().nanoTime();
-        WhyDetail why = why(a, from, to);
+        WhyResult why = why(a, from, to);
 
         assertEquals(Attempt.Outcome.NO_PATH, why.attempts().getFirst().outcome(), why::jsonText);
         Duration time = Duration.ofNanos(a.host().nanoTime() - startNanos);
@@ -429,7 +429,7 @@ class WhyAgentsTest {
         agents.network().slowDown(Duration.ofSeconds(2));
         long startNanos = a.host().nanoTime();
 
-        assertTrue(why(c, "web", "vault").explanation().good());
+        assertTrue(why(c, "web", "vault").good());
 
         Duration time = Duration.ofNanos(a.host().nanoTime() - startNanos);
         assertTrue(time.toSeconds() < 20, time::toString);
@@ -459,7 +459,7 @@ class WhyAgentsTest {
                     .setNames(Map.of(key, ContainerNames.of(key, List.of("worker"), "")));
         }
 
-        WhyDetail why = why(a, "worker", "db:80");
+        WhyResult why = why(a, "worker", "db:80");
 
         assertEquals(8, why.attempts().size());
         assertEquals(List.of("only 8 of the 9 replicas of worker were tested"), why.evidence());
@@ -492,7 +492,7 @@ class WhyAgentsTest {
     void aNodeThatSeemsSilentGetsASecondAttempt() throws IOException {
         List<String> attempts = a.host().namespaces().attempts;
         agents.network().connect((_, _) -> attempts.size() > 1);
-        WhyDetail why = why(a, "web", "db:80");
+        WhyResult why = why(a, "web", "db:80");
         assertEquals("web reaches db:80", why.headline(), why::jsonText);
     }
 
@@ -502,7 +502,7 @@ class WhyAgentsTest {
         for (int millis = 100; millis < 1000; millis += 50) {
             agents.network()
                     .after(Duration.ofMillis(millis), () -> agents.network().filterTunnels(0));
-            WhyDetail why = why(a, "web", "db:80");
+            WhyResult why = why(a, "web", "db:80");
             assertFalse(why.jsonText().contains("mtu-black-hole"), why::jsonText);
             pass(1);
             agents.network().filterTunnels(Integer.MAX_VALUE);
@@ -524,7 +524,7 @@ class WhyAgentsTest {
         b.powerOff();
         pass(30);
 
-        WhyDetail why = why(a, "web", "db.vip.warren.internal");
+        WhyResult why = why(a, "web", "db.vip.warren.internal");
 
         assertEquals("web reaches db.vip.warren.internal", why.headline(), why::jsonText);
         assertTrue(why.evidence().toString().contains("not reachable: db on b"), why::jsonText);

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.cluster.node.FastCurves;
 import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.control.api.Attempt;
 import warren.control.api.Routes;
-import warren.control.api.WhyDetail;
 
 /// `warren why` for the right port number with the wrong protocol.
 @ExtendWith(FastCurves.class)
@@ -45,8 +45,8 @@ class WhyProtocolTest {
         b.host().namespaces().listen(null, false, "0.0.0.0", 514);
         agents.pass(Duration.ofSeconds(20));
 
-        WhyDetail wrong = a.daemon().call(Routes.WHY, new WhyRequest(from, asked));
-        WhyDetail right = a.daemon().call(Routes.WHY, new WhyRequest(from, meant));
+        WhyResult wrong = a.daemon().call(Routes.WHY, new WhyRequest(from, asked));
+        WhyResult right = a.daemon().call(Routes.WHY, new WhyRequest(from, meant));
 
         assertEquals(
                 "warren why " + from + " " + meant,

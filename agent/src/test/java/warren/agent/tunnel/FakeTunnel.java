@@ -19,7 +19,7 @@ import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.ProblemException;
+import warren.control.api.ProblemException;
 import warren.net.DeviceConfig;
 import warren.net.DeviceState;
 import warren.net.Endpoint;

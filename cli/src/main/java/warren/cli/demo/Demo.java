@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
-import warren.control.api.PeerDetail;
 import warren.control.api.Routes;
 
 /// The demo's script: the steps in order, and the text for each. Confined to one thread.
@@ -165,7 +164,7 @@ final class Demo {
 
     private void printNode(int index) throws IOException {
         DemoNode node = nodes.get(index);
-        NodeStatus status = node.agent().call(Routes.STATUS).status().node();
+        NodeStatus status = node.agent().call(Routes.STATUS).node();
         if (status == null) {
             throw new DemoException(node.name() + " has not joined a cluster");
         }
@@ -176,8 +175,7 @@ final class Demo {
 
     private boolean allSeeAll() throws IOException {
         for (DemoNode node : nodes) {
-            List<PeerStatus> peers =
-                    node.agent().call(Routes.PEERS).stream().map(PeerDetail::peer).toList();
+            List<PeerStatus> peers = node.agent().call(Routes.PEERS).stream().toList();
             if (peers.size() != nodes.size() - 1
                     || !peers.stream().allMatch(peer -> peer.state().equals("alive"))) {
                 return false;

@@ -16,7 +16,7 @@
  * @typedef {{id: string, path: string, pathInfo: PathInfo, down: boolean, micros: ?number}} Cell
  * @typedef {{id: string, cells: Cell[], findings: Finding[]}} Row
  * @typedef {{node: string, state: 'good' | 'bad' | 'unknown', text: string}} Step
- * @typedef {{good: boolean, verdict: string, steps: Step[], findings?: Finding[], headline?: ?string, attempts?: Attempt[], diagnoses?: Diagnosis[]}} Explanation
+ * @typedef {{good: boolean, headline: string, steps: Step[], findings?: Finding[], attempts?: Attempt[], diagnoses?: Diagnosis[]}} Explanation
  * @typedef {{node: LocalNode, status: Status, peers: Member[], containers: Container[], devices: Device[], matrix: Row[], why: Explanation}} Routes
  */
 

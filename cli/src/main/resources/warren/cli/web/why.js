@@ -34,23 +34,20 @@ function attemptLine({ target, node, address, outcome, predicted, micros, path, 
 }
 
 /**
- * An older agent sends no headline, and its verdict includes the problem.
  * @param {Explanation} explanation
  * @param {string} source the name of the node that ran the test
  */
-function report({ good, verdict, steps, findings = [], headline, attempts = [], diagnoses = [] }, source) {
-  const author = findings.find(({ cause }) => verdict.includes(cause))?.node ?? source;
-  const problems = headline ? diagnoses : [];
+function report({ good, headline, steps, findings = [], attempts = [], diagnoses = [] }, source) {
   /** @param {string} text of a step, which only refers to a problem that is shown above it */
   const brief = (text) => {
-    const shown = headline && findings.find(({ cause }) => text.startsWith(`${cause};`));
+    const shown = findings.find(({ cause }) => text.startsWith(`${cause};`));
     return shown ? `see \`${shown.code}\` above` : text;
   };
   const failuresFirst = [...steps].sort((one, other) => ORDER[one.state] - ORDER[other.state]);
   return [
-    element('p', { class: `verdict ${good ? 'healthy' : 'down'}` }, ...prose(headline ? naming(headline, source) : naming(verdict, author))),
+    element('p', { class: `verdict ${good ? 'healthy' : 'down'}` }, ...prose(naming(headline, source))),
     ...attempts.map(attemptLine),
-    ...problems.map((it) => element('div', { class: 'problem down' }, ...diagnosisParts({ ...it, node: it.node ?? source }))),
+    ...diagnoses.map((it) => element('div', { class: 'problem down' }, ...diagnosisParts({ ...it, node: it.node ?? source }))),
     element('ul', {}, ...failuresFirst.map(({ state, node, text }) => element('li', {},
       element('span', { class: state, role: 'img', 'aria-label': state }, MARKS[state]),
       element('span', { class: 'muted' }, node),
@@ -66,7 +63,7 @@ export async function diagnose({ from = '', to = '', source = '', title = '' }) 
   update(panel, [element('h3', {}, title), element('p', { class: 'muted' }, 'Testing…')]);
   panel.scrollIntoView({ block: 'nearest' });
   const result = await get('why', Object.entries(request))
-    .catch((error) => ({ good: false, verdict: `The test did not run: ${messageOf(error)}`, steps: [] }));
+    .catch((error) => ({ good: false, headline: `The test did not run: ${messageOf(error)}`, steps: [] }));
   if (selected !== request) return;
   update(panel, [element('h3', {}, `${title} at ${new Date().toLocaleTimeString()}`), ...report(result, source)]);
 }

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import warren.control.MalformedJsonException;
 import warren.control.Message;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.http.UnixHttp;
 
@@ -63,12 +62,11 @@ public final class AgentClient {
                 throw new IOException("the agent's response is too long");
             }
             if (response.status() / 100 != 2) {
-                throw refusal(response.status(), answer).exception();
+                throw refusal(response.status(), answer);
             }
             return answer;
         } catch (SocketTimeoutException _) {
-            throw new RefusedException(
-                    new Problem("the agent did not answer in time", "see the agent's log"));
+            throw RefusedException.of("the agent did not answer in time", "see the agent's log");
         } catch (EOFException e) {
             throw new IOException("the agent closed the connection before it answered", e);
         }
@@ -112,27 +110,23 @@ public final class AgentClient {
         boolean closed =
                 directory != null && Files.exists(directory) && !Files.isExecutable(directory);
         if (closed || (Files.exists(socket) && !Files.isWritable(socket))) {
-            return new RefusedException(
-                    new Problem("no permission to use " + socket, "run the command as root"));
+            return RefusedException.of("no permission to use " + socket, "run the command as root");
         }
-        RefusedException refused =
-                RefusalDetail.of("the agent is not running")
+        Diagnosis down =
+                Diagnosis.of("the agent is not running")
                         .because("cannot connect to " + socket)
                         .fix(
                                 "start the agent, or run `warren agent` on a host without systemd",
                                 "systemctl start warren")
-                        .fix("look for a startup error in the log", "journalctl -u warren")
-                        .asRetryable()
-                        .exception();
-        refused.initCause(new ConnectException(cause.toString()));
-        return refused;
+                        .fix("look for a startup error in the log", "journalctl -u warren");
+        return new RefusedException(down, true, new ConnectException(cause.toString()));
     }
 
-    private static RefusalDetail refusal(int status, byte[] body) {
+    private static RefusedException refusal(int status, byte[] body) {
         try {
-            return Message.read(RefusalDetail.class, body);
+            return Message.read(ErrorResponse.class, body).refusal();
         } catch (MalformedJsonException _) {
-            return RefusalDetail.of("the agent answered with HTTP status " + status);
+            return Diagnosis.of("the agent answered with HTTP status " + status).refusal();
         }
     }
 }

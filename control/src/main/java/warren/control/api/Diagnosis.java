@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control.api;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.control.Finding;
 import warren.control.Message;
+import warren.control.RefusedException;
 import warren.control.text.Printable;
+import warren.control.text.UserText;
 
 /// A problem in the parts that a report shows: what is wrong, how Warren knows, and what to do.
-/// [Finding] is the same problem with these parts joined into strings. Immutable.
+/// Checks return it, and a [ProblemException] carries it. Immutable.
 ///
-/// @param code identifies the kind of problem, and is stable across releases
+/// @param code identifies the kind of problem, and is stable across releases; [#NO_CODE] for
+///     a problem that only a single request has
 /// @param summary one short sentence with the user's own names, without a full stop
 /// @param evidence the observations behind the summary, one sentence each
 /// @param remedies the most likely fix first
@@ -24,29 +29,42 @@ public record Diagnosis(
         List<Remedy> remedies,
         @Nullable String node)
         implements Message {
+    public static final String NO_CODE = "";
+
     /// Limits the lists, which may come from another node.
     private static final int MAX_ITEMS = 10;
 
     public Diagnosis {
         code = Printable.of(code);
-        summary = Printable.of(summary);
-        evidence = evidence.stream().limit(MAX_ITEMS).map(Printable::of).toList();
+        // A summary may repeat the user's input, however long that is.
+        summary = Printable.of(UserText.shorten(summary));
+        evidence =
+                evidence.stream()
+                        .limit(MAX_ITEMS)
+                        .map(UserText::shorten)
+                        .map(Printable::of)
+                        .toList();
         remedies = remedies.stream().limit(MAX_ITEMS).toList();
         node = node == null ? null : Printable.of(node);
     }
 
-    /// Converts the finding of an older agent, whose text cannot be taken apart.
-    public static Diagnosis of(Finding finding) {
-        var remedy = new Remedy(finding.remedy(), finding.command(), finding.command() != null);
-        return new Diagnosis(
-                finding.code(), finding.cause(), List.of(), List.of(remedy), finding.node());
+    /// Continue with [#because] and [#fix].
+    public static Diagnosis of(String code, String summary) {
+        return new Diagnosis(code, summary, List.of(), List.of(), null);
     }
 
-    /// The diagnoses of a response, or its converted findings if an older agent has sent it.
-    static List<Diagnosis> orConvert(List<Diagnosis> diagnoses, List<Finding> findings) {
-        return diagnoses.isEmpty()
-                ? findings.stream().map(Diagnosis::of).toList()
-                : diagnoses.stream().limit(findings.size()).toList();
+    /// A problem that has no code.
+    public static Diagnosis of(String summary) {
+        return of(NO_CODE, summary);
+    }
+
+    /// The problem that a failure carries, or else its message.
+    public static Diagnosis of(IOException failure) {
+        return failure instanceof ProblemException known
+                ? known.problem()
+                : of(
+                        Objects.requireNonNullElse(
+                                failure.getMessage(), failure.getClass().getSimpleName()));
     }
 
     public static List<Finding> findings(List<Diagnosis> diagnoses) {
@@ -76,6 +94,37 @@ public record Diagnosis(
         List<Remedy> all = new ArrayList<>(remedies);
         all.add(new Remedy(all.removeLast().text(), command, true));
         return new Diagnosis(code, summary, evidence, all, node);
+    }
+
+    public Diagnosis withSummary(String text) {
+        return new Diagnosis(code, text, evidence, remedies, node);
+    }
+
+    public Diagnosis withRemedies(List<Remedy> others) {
+        return new Diagnosis(code, summary, evidence, others, node);
+    }
+
+    /// Makes `failure` the first evidence of this problem. If the failure has remedies of its own,
+    /// they replace the more general remedies of this problem.
+    public Diagnosis causedBy(IOException failure) {
+        Diagnosis cause = of(failure);
+        List<String> all = new ArrayList<>(List.of(cause.summary));
+        all.addAll(cause.evidence);
+        all.addAll(evidence);
+        all.remove(summary);
+        return new Diagnosis(
+                code, summary, all, cause.remedies.isEmpty() ? remedies : cause.remedies, node);
+    }
+
+    /// The problem that `failure` carries if it has a code, or else this problem [#causedBy] it.
+    public Diagnosis unlessKnown(IOException failure) {
+        Diagnosis cause = of(failure);
+        return cause.code.equals(NO_CODE) ? causedBy(failure) : cause;
+    }
+
+    /// The exception with which the API refuses a request because of this problem.
+    public RefusedException refusal() {
+        return new RefusedException(this, false);
     }
 
     public Diagnosis on(String name) {
@@ -119,6 +168,6 @@ public record Diagnosis(
 
     /// The whole problem in one line, as for a log.
     public String line() {
-        return finding().line();
+        return remedies.isEmpty() ? withSummary(headline()).cause() : finding().line();
     }
 }

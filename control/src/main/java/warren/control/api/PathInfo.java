@@ -2,11 +2,10 @@
 package warren.control.api;
 
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.control.text.Printable;
 
-/// A path as data. The `path` field beside it has the [#text] for people.
+/// How traffic reaches a peer.
 ///
 /// @param relay the name of the member that forwards; null if none does
 /// @param peerRole what the peer is on a WebSocket connection with this node, or was before the
@@ -40,30 +39,10 @@ public record PathInfo(Kind kind, @Nullable String relay, @Nullable Role peerRol
         UNKNOWN
     }
 
-    /// Whether the peer may have this role on a WebSocket connection, even one that is down. Older
-    /// agents send no role.
-    public boolean mayHaveRole(Role role) {
-        return peerRole == null ? kind == Kind.WEBSOCKET && relay == null : peerRole == role;
-    }
-
-    /// The path as `warren peers` shows it.
+    /// For example `direct`, `relayed by NAME` or `websocket, relayed by NAME`.
     public String text() {
         return relay == null
                 ? kind.label()
                 : (kind == Kind.WEBSOCKET ? "websocket, " : "") + RELAYED_BY + relay;
-    }
-
-    /// Returns `sent`, or parses the text if the agent is too old to send a `PathInfo`.
-    static PathInfo orParse(@Nullable PathInfo sent, String text) {
-        if (sent != null) {
-            return sent;
-        }
-        Kind kind =
-                Stream.of(Kind.values())
-                        .filter(it -> text.startsWith(it.label()))
-                        .findFirst()
-                        .orElse(Kind.UNKNOWN);
-        String[] parts = text.split(RELAYED_BY, 2);
-        return new PathInfo(kind, parts.length == 2 ? parts[1] : null, null);
     }
 }

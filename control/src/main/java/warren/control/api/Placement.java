@@ -8,9 +8,9 @@ import warren.control.text.NameText;
 /// Describes a container that Warren's DNS does not know by the name that a user has given.
 ///
 /// @param owner the container whose network a sidecar shares; null for other kinds
-/// @param state null from an older agent, and if the node has no such container
+/// @param state null if the node has no such container
 /// @param name the container's own name, because the request may have named an alias or a Compose
-///     service; null from an older agent
+///     service
 /// @param external whether a running container has external access through a Docker network; null
 ///     if that is unknown, or does not matter in its state
 public record Placement(

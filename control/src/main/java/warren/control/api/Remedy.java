@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.control.Message;
 import warren.control.text.Printable;
+import warren.control.text.UserText;
 
 /// One thing that the user can do about a problem.
 ///
@@ -15,7 +16,7 @@ import warren.control.text.Printable;
 ///     problem. Such a command has no placeholder, needs no judgement and repairs the problem
 public record Remedy(String text, @Nullable String command, boolean automatic) implements Message {
     public Remedy {
-        text = Printable.of(text);
+        text = Printable.of(UserText.shorten(text));
         command = command == null ? null : Printable.of(command);
     }
 

@@ -29,7 +29,7 @@ public record ReportText(PrintStream out, int columns) {
     }
 
     /// Prints a refusal. A single plain remedy stays on the summary's line if both fit.
-    public void print(String label, RefusalDetail refusal) {
+    public void print(String label, Diagnosis refusal) {
         List<Remedy> remedies = refusal.remedies();
         if (refusal.evidence().isEmpty()
                 && remedies.size() == 1

@@ -12,6 +12,8 @@ import java.util.List;
 import warren.control.AddressReport;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
+import warren.control.ClusterContainer;
+import warren.control.CniSetup;
 import warren.control.ContainerRule;
 import warren.control.DetachRequest;
 import warren.control.Detachment;
@@ -19,6 +21,7 @@ import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.DockerNetwork;
+import warren.control.DoctorResult;
 import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.FastPathStatus;
@@ -30,21 +33,27 @@ import warren.control.KeyStatus;
 import warren.control.LaggingNode;
 import warren.control.LeaveRequest;
 import warren.control.MatrixRequest;
+import warren.control.MatrixRow;
 import warren.control.Membership;
 import warren.control.Message;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.NewDevice;
+import warren.control.NewInvitation;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
+import warren.control.PeerStatus;
+import warren.control.PingReport;
 import warren.control.ProtectedAttachRequest;
 import warren.control.RevokeRequest;
 import warren.control.SecretStatus;
+import warren.control.Status;
 import warren.control.Token;
 import warren.control.Trust;
 import warren.control.TrustRequest;
 import warren.control.WebSocketStatus;
 import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.control.api.Route.Body;
 import warren.control.api.Route.Empty;
 
@@ -72,10 +81,10 @@ public final class Routes {
             post("/v1/init", object(InitRequest.class), object(Membership.class), CHANGE_TIMEOUT);
     public static final Route<JoinRequest, Outcome<Membership>> JOIN =
             post("/v1/join", object(JoinRequest.class), outcome(Membership.class), JOIN_TIMEOUT);
-    public static final Route<EphemeralJoinRequest, Outcome<Membership>> JOIN_EPHEMERAL =
+    public static final Route<JoinRequest, Outcome<Membership>> JOIN_EPHEMERAL =
             post(
                     "/v1/join/ephemeral",
-                    object(EphemeralJoinRequest.class),
+                    object(JoinRequest.class),
                     outcome(Membership.class),
                     JOIN_TIMEOUT);
     public static final Route<SecretInitRequest, Outcome<Membership>> INIT_WITH_SECRET =
@@ -85,8 +94,7 @@ public final class Routes {
                     outcome(Membership.class),
                     CHANGE_TIMEOUT);
 
-    /// The same as [#INIT_WITH_SECRET], except that an agent which would not rotate the secret
-    /// lacks it.
+    /// The same as [#INIT_WITH_SECRET]. Version 0.3.0, which would not rotate the secret, lacks it.
     public static final Route<SecretInitRequest, Outcome<Membership>> INIT_WITH_EXPIRING_SECRET =
             post(
                     "/v1/init/secret/expiring",
@@ -94,10 +102,10 @@ public final class Routes {
                     outcome(Membership.class),
                     CHANGE_TIMEOUT);
 
-    public static final Route<JoinOptions, Outcome<Membership>> JOIN_WITH_SECRET =
+    public static final Route<JoinRequest, Outcome<Membership>> JOIN_WITH_SECRET =
             post(
                     "/v1/join/secret",
-                    object(JoinOptions.class),
+                    object(JoinRequest.class),
                     outcome(Membership.class),
                     JOIN_TIMEOUT);
     public static final Route<LeaveRequest, Outcome<Membership>> LEAVE =
@@ -106,17 +114,17 @@ public final class Routes {
     public static final Route<Empty, Token> TOKEN = get("/v1/token", object(Token.class), QUICK);
     public static final Route<Empty, List<InvitationStatus>> INVITATIONS =
             get("/v1/invitations", array(InvitationStatus.class), QUICK);
-    public static final Route<InviteRequest, InvitationDetail> CREATE_INVITATION =
+    public static final Route<InviteRequest, NewInvitation> CREATE_INVITATION =
             post(
                     "/v1/invitations/create",
                     object(InviteRequest.class),
-                    object(InvitationDetail.class),
+                    object(NewInvitation.class),
                     QUICK);
-    public static final Route<DialRequest, InvitationDetail> CREATE_DIALED_INVITATION =
+    public static final Route<DialRequest, NewInvitation> CREATE_DIALED_INVITATION =
             post(
                     "/v1/invitations/dial",
                     object(DialRequest.class),
-                    object(InvitationDetail.class),
+                    object(NewInvitation.class),
                     QUICK);
     public static final Route<Empty, List<DialStatus>> INVITATION_DIALS =
             get("/v1/invitations/dial", array(DialStatus.class), QUICK);
@@ -187,23 +195,23 @@ public final class Routes {
             get("/v1/version", object(BuildInfo.class), QUICK);
     public static final Route<Empty, SettingsReport> CONFIG =
             get("/v1/config", object(SettingsReport.class), QUICK);
-    public static final Route<Empty, StatusDetail> STATUS =
-            get("/v1/status", object(StatusDetail.class), QUICK);
-    public static final Route<Empty, List<PeerDetail>> PEERS =
-            get("/v1/peers", array(PeerDetail.class), QUICK);
+    public static final Route<Empty, Status> STATUS =
+            get("/v1/status", object(Status.class), QUICK);
+    public static final Route<Empty, List<PeerStatus>> PEERS =
+            get("/v1/peers", array(PeerStatus.class), QUICK);
     public static final Route<Empty, AddressReport> ADDRESSES =
             get("/v1/addresses", object(AddressReport.class), QUICK);
-    public static final Route<WhyRequest, WhyDetail> WHY =
-            post("/v1/why", object(WhyRequest.class), object(WhyDetail.class), WHY_TIMEOUT);
-    public static final Route<MatrixRequest, List<RowDetail>> MATRIX =
-            post("/v1/matrix", object(MatrixRequest.class), array(RowDetail.class), QUICK);
-    public static final Route<NodeRequest, PingDetail> PING =
-            post("/v1/ping", object(NodeRequest.class), object(PingDetail.class), QUICK);
-    public static final Route<Empty, DoctorDetail> DOCTOR =
-            get("/v1/doctor", object(DoctorDetail.class), QUICK);
+    public static final Route<WhyRequest, WhyResult> WHY =
+            post("/v1/why", object(WhyRequest.class), object(WhyResult.class), WHY_TIMEOUT);
+    public static final Route<MatrixRequest, List<MatrixRow>> MATRIX =
+            post("/v1/matrix", object(MatrixRequest.class), array(MatrixRow.class), QUICK);
+    public static final Route<NodeRequest, PingReport> PING =
+            post("/v1/ping", object(NodeRequest.class), object(PingReport.class), QUICK);
+    public static final Route<Empty, DoctorResult> DOCTOR =
+            get("/v1/doctor", object(DoctorResult.class), QUICK);
 
-    public static final Route<Empty, List<ContainerDetail>> CONTAINERS =
-            get("/v1/containers", array(ContainerDetail.class), QUICK);
+    public static final Route<Empty, List<ClusterContainer>> CONTAINERS =
+            get("/v1/containers", array(ClusterContainer.class), QUICK);
     public static final Route<Empty, List<SharedContainer>> SHARED =
             get("/v1/shared", array(SharedContainer.class), QUICK);
     public static final Route<AttachRequest, Attachment> ATTACH =
@@ -231,10 +239,10 @@ public final class Routes {
             post("/v1/docker/enable", NONE, outcome(DockerNetwork.class), CHANGE_TIMEOUT);
     public static final Route<Empty, Outcome<DockerNetwork>> DISABLE_DOCKER =
             post("/v1/docker/disable", NONE, outcome(DockerNetwork.class), CHANGE_TIMEOUT);
-    public static final Route<Empty, Outcome<CniDetail>> ENABLE_CNI =
-            post("/v1/cni/enable", NONE, outcome(CniDetail.class), CHANGE_TIMEOUT);
-    public static final Route<Empty, Outcome<CniDetail>> DISABLE_CNI =
-            post("/v1/cni/disable", NONE, outcome(CniDetail.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, Outcome<CniSetup>> ENABLE_CNI =
+            post("/v1/cni/enable", NONE, outcome(CniSetup.class), CHANGE_TIMEOUT);
+    public static final Route<Empty, Outcome<CniSetup>> DISABLE_CNI =
+            post("/v1/cni/disable", NONE, outcome(CniSetup.class), CHANGE_TIMEOUT);
 
     public static final Route<Empty, NetworkReport> NETWORKS =
             get("/v1/networks", object(NetworkReport.class), QUICK);
@@ -266,13 +274,12 @@ public final class Routes {
                     object(DeviceStatus.class),
                     CHANGE_TIMEOUT);
 
-    // These succeed if the wanted state already holds. They are separate routes, because an older
-    // agent would ignore a new field in the request.
+    // These succeed if the wanted state already holds.
 
     public static final Route<InitRequest, Outcome<Membership>> INIT_IF_NEEDED =
             ifNeeded(INIT, INIT.request(), Membership.class);
-    public static final Route<JoinOptions, Outcome<Membership>> JOIN_IF_NEEDED =
-            ifNeeded(JOIN, object(JoinOptions.class), Membership.class);
+    public static final Route<JoinRequest, Outcome<Membership>> JOIN_IF_NEEDED =
+            ifNeeded(JOIN, JOIN.request(), Membership.class);
     public static final Route<LeaveRequest, Outcome<Membership>> LEAVE_IF_NEEDED =
             ifNeeded(LEAVE, LEAVE.request(), Membership.class);
     public static final Route<ForgetRequest, Outcome<NodeList>> FORGET_IF_NEEDED =

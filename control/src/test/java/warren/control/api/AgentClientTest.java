@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import warren.control.DetachRequest;
-import warren.control.Problem;
 import warren.control.RefusedException;
 import warren.control.Status;
 
@@ -54,11 +53,10 @@ class AgentClientTest {
 
     @Test
     void readsAFragmentedResponse() throws IOException {
-        String body = Status.uninitialised(List.of()).jsonText();
+        String body = Status.withoutNode(Status.State.UNINITIALISED, List.of()).jsonText();
         CompletableFuture<String> request = answer(ok(body), 3);
         assertEquals(
-                Status.State.UNINITIALISED,
-                new AgentClient(socket).call(Routes.STATUS).status().state());
+                Status.State.UNINITIALISED, new AgentClient(socket).call(Routes.STATUS).state());
         assertTrue(request.join().startsWith("GET /v1/status HTTP/1.1\r\n"));
     }
 
@@ -71,7 +69,8 @@ class AgentClientTest {
 
     @Test
     void aRefusalIsOneLineWithItsHint() {
-        String problem = new Problem("no such thing", "try another").jsonText();
+        String problem =
+                ErrorResponse.of(RefusedException.of("no such thing", "try another")).jsonText();
         answer(reply("409 Conflict", problem), 1000);
         RefusedException e =
                 assertThrows(
@@ -93,10 +92,7 @@ class AgentClientTest {
         RefusedException e =
                 assertThrows(
                         RefusedException.class,
-                        () ->
-                                new AgentClient(directory.resolve("none.sock"))
-                                        .call(Routes.STATUS)
-                                        .status());
+                        () -> new AgentClient(directory.resolve("none.sock")).call(Routes.STATUS));
         assertTrue(e.getMessage().contains("the agent is not running"), e.getMessage());
         assertTrue(e.getMessage().contains("warren agent"), e.getMessage());
     }
@@ -132,14 +128,14 @@ class AgentClientTest {
                 CompletableFuture.supplyAsync(
                         () -> {
                             try {
-                                return new AgentClient(socket).call(Routes.STATUS).status();
+                                return new AgentClient(socket).call(Routes.STATUS);
                             } catch (IOException e) {
                                 throw new UncheckedIOException(e);
                             }
                         });
         assertThrows(TimeoutException.class, () -> status.get(200, TimeUnit.MILLISECONDS));
         listen();
-        answer(ok(Status.uninitialised(List.of()).jsonText()), 1000);
+        answer(ok(Status.withoutNode(Status.State.UNINITIALISED, List.of()).jsonText()), 1000);
         assertEquals(Status.State.UNINITIALISED, status.join().state());
     }
 
@@ -148,8 +144,7 @@ class AgentClientTest {
         server.close();
         RefusedException e =
                 assertThrows(
-                        RefusedException.class,
-                        () -> new AgentClient(socket).call(Routes.STATUS).status());
+                        RefusedException.class, () -> new AgentClient(socket).call(Routes.STATUS));
         assertTrue(e.getMessage().contains("the agent is not running"), e.getMessage());
     }
 

@@ -15,17 +15,6 @@ final class DiagnosisTest {
             new Diagnosis("down", "b is down", List.of(), List.of(), null);
 
     @Test
-    void anOlderAgentsFindingSurvivesTheConversion() {
-        for (Finding finding :
-                List.of(
-                        new Finding("down", "x; y", "this; that", null, null),
-                        new Finding("down", "x", "start it", "warren agent", "b"))) {
-            assertEquals(finding, Diagnosis.of(finding).finding());
-            assertEquals(1, Diagnosis.of(finding).remedies().size());
-        }
-    }
-
-    @Test
     void onlyAnAutomaticCommandBecomesTheFindingsCommand() {
         assertNull(DOWN.fix("evict b", "warren evict b").finding().command());
         assertEquals(

@@ -69,7 +69,7 @@ final class ReportTextTest {
 
     @Test
     void aShortRefusalStaysOnOneLineIfItFits() {
-        RefusalDetail refusal = RefusalDetail.of("busy").fix("wait");
+        Diagnosis refusal = Diagnosis.of("busy").fix("wait");
         assertEquals("warren: busy; wait\n", text(18, it -> it.print("warren: ", refusal)));
         assertEquals("warren: busy\n  fix: wait\n", text(17, it -> it.print("warren: ", refusal)));
     }

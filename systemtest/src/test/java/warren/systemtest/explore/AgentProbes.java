@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.control.api.AgentClient;
 import warren.control.api.Diagnosis;
 import warren.control.api.Routes;
-import warren.control.api.WhyDetail;
 import warren.lab.LabException;
 
 /// Sends traffic between the applications of a testbed, and asks its agents.
@@ -70,13 +70,12 @@ final class AgentProbes implements Probes {
     public Answer why(String node, WhyRequest request) {
         Path socket = testbed.site(node).machine().file(AgentClient.SOCKET.toString());
         try {
-            WhyDetail why = new AgentClient(socket).call(Routes.WHY, request);
+            WhyResult why = new AgentClient(socket).call(Routes.WHY, request);
             // The verdict names only the cause of the first failed row.
             List<String> otherCauses =
                     why.causeList().stream().skip(1).map(Diagnosis::line).toList();
-            String text =
-                    why.explanation().verdict() + (otherCauses.isEmpty() ? "" : " " + otherCauses);
-            return new Answer(why.explanation().good(), why.attempts(), text);
+            String text = why.verdict() + (otherCauses.isEmpty() ? "" : " " + otherCauses);
+            return new Answer(why.good(), why.attempts(), text);
         } catch (RefusedException e) {
             return new Answer(false, List.of(), "refused: " + e.getMessage());
         } catch (IOException e) {

@@ -2,6 +2,7 @@
 package warren.systemtest.explore;
 
 import java.util.List;
+import warren.control.DoctorResult;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.RefusedException;
@@ -37,8 +38,8 @@ record AgentReports(Testbed testbed) implements Reports {
                             try {
                                 return agent.why(request);
                             } catch (RefusedException e) {
-                                return new Explanation(
-                                        false, "refused: " + e.getMessage(), List.of());
+                                return new DoctorResult(
+                                        false, "refused: " + e.getMessage(), List.of(), List.of());
                             }
                         });
     }

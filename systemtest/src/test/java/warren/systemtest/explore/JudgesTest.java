@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import warren.control.DoctorResult;
 import warren.control.Explanation;
 import warren.control.Finding;
+import warren.control.api.Diagnosis;
+import warren.control.api.Remedy;
 
 final class JudgesTest {
     private static final Flow FLOW = Worlds.flow(Worlds.lan(""), "a", "b");
@@ -24,7 +27,20 @@ final class JudgesTest {
         @Override
         public Explanation doctor(String node) {
             List<Finding> findings = node.equals("alder") ? why : List.of();
-            return new Explanation(findings.isEmpty(), "verdict", List.of(), findings);
+            return new DoctorResult(
+                    findings.isEmpty(),
+                    "verdict",
+                    List.of(),
+                    findings.stream()
+                            .map(
+                                    it ->
+                                            new Diagnosis(
+                                                    it.code(),
+                                                    it.cause(),
+                                                    List.of(),
+                                                    List.of(Remedy.of(it.remedy())),
+                                                    it.node()))
+                            .toList());
         }
 
         @Override
@@ -42,12 +58,13 @@ final class JudgesTest {
 
         @Override
         public Explanation doctor(String node) {
-            return new Explanation(true, "verdict", List.of());
+            return new DoctorResult(true, "verdict", List.of(), List.of());
         }
 
         @Override
         public Explanation why(Flow flow) {
-            return new Explanation(false, "refused: no node owns 10.100.0.2", List.of());
+            return new DoctorResult(
+                    false, "refused: no node owns 10.100.0.2", List.of(), List.of());
         }
     }
 

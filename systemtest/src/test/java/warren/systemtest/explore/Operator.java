@@ -12,7 +12,6 @@ import warren.control.NewDevice;
 import warren.control.NodeRequest;
 import warren.control.TrustRequest;
 import warren.control.api.AgentClient;
-import warren.control.api.EphemeralJoinRequest;
 import warren.control.api.Routes;
 import warren.lab.AgentCalls;
 import warren.lab.Laptop;
@@ -77,8 +76,13 @@ record Operator(Testbed testbed) {
         node.startAgent();
         String invitation = testbed.sites().getFirst().node().invitation();
         var request =
-                new EphemeralJoinRequest(
-                        new JoinRequest(invitation, model.name(), List.of()), model.forgetAfter());
+                new JoinRequest(
+                        invitation,
+                        model.name(),
+                        List.of(),
+                        false,
+                        null,
+                        (long) model.forgetAfter());
         var agent = new AgentClient(node.machine().file(AgentClient.SOCKET.toString()));
         node.ask(_ -> agent.call(Routes.JOIN_EPHEMERAL, request));
     }

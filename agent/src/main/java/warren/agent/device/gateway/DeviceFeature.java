@@ -27,7 +27,6 @@ import warren.agent.metrics.Scrape;
 import warren.agent.names.Names;
 import warren.agent.port.PortTable;
 import warren.agent.problem.ProblemCode;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.ContainerNetwork;
 import warren.control.ClusterContainer;
 import warren.control.DeviceRef;
@@ -35,7 +34,6 @@ import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.NewDevice;
 import warren.control.RefusedException;
-import warren.control.api.ContainerDetail;
 import warren.control.api.Diagnosis;
 import warren.control.api.Outcome;
 import warren.control.api.Routes;
@@ -121,7 +119,8 @@ public record DeviceFeature(
         String name = DeviceRequests.name(request);
         Duration ttl = DeviceRequests.ttl(request);
         if (!request.noDns() && core.filter().missing().contains(NftFeature.MASQUERADE)) {
-            throw Refusal.of("this kernel has no NAT, which DNS for devices needs", "use --no-dns");
+            throw RefusedException.of(
+                    "this kernel has no NAT, which DNS for devices needs", "use --no-dns");
         }
         GatewayEndpoint endpoint = GatewayEndpoint.of(request.endpoint(), core);
         PrivateKey generated = new PrivateKey(Devices.randomKey(core.host().random()));
@@ -211,17 +210,17 @@ public record DeviceFeature(
             throws IOException {
         reconciler.run(() -> gateway.devices.requireAddable(name, key));
         if (names.isTaken(name, network)) { // DNS would return both addresses
-            throw Refusal.of(
+            throw RefusedException.of(
                     "a container, node or device on this network is already named " + name,
                     "choose another name");
         }
         Diagnosis conflict = new PortTable(core.config()).devicePortConflict();
         if (conflict != null) {
-            throw Refusal.of(conflict.cause(), conflict.remedy());
+            throw RefusedException.of(conflict.cause(), conflict.remedy());
         }
         if (core.map().get().local().devices().isEmpty()
                 && !core.host().await(this::isPortFree, POLL_NANOS, PORT_NANOS)) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "UDP " + port() + " is in use by " + PortHolder.UDP.name(port()),
                     "free it, or " + PortTable.DEVICE_PORT_REMEDY);
         }
@@ -284,7 +283,8 @@ public record DeviceFeature(
                         .findFirst()
                         .orElse(null);
         if (problem != null) {
-            throw Refusal.of("cannot add the device: " + problem.cause(), problem.remedy());
+            throw RefusedException.of(
+                    "cannot add the device: " + problem.cause(), problem.remedy());
         }
     }
 
@@ -297,7 +297,7 @@ public record DeviceFeature(
         List<Device> all = core.map().get().local().devices();
         Diagnosis problem = gateway.fileProblem();
         if (all.isEmpty() && problem != null) {
-            throw Refusal.of(problem.cause(), problem.remedy());
+            throw RefusedException.of(problem.cause(), problem.remedy());
         }
         if (!all.isEmpty()) {
             reconciler.run(gateway::observe);
@@ -326,11 +326,10 @@ public record DeviceFeature(
     /// belongs to a device or to a container.
     private void refuseIfListedElsewhere(String name) throws RefusedException {
         awaitFirstSync();
-        for (ContainerDetail each : names.containers()) {
-            ClusterContainer listed = each.container();
+        for (ClusterContainer listed : names.containers()) {
             if (listed.name().equalsIgnoreCase(name)
                     && !listed.nodeId().equals(core.self().toString())) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         "this node has no device with that name, but "
                                 + listed.node()
                                 + " has a device or container named "

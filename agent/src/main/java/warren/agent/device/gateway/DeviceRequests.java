@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.device.Device;
 import warren.agent.feature.NodeCore;
 import warren.agent.names.Names;
-import warren.agent.problem.Refusal;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
@@ -28,7 +27,7 @@ final class DeviceRequests {
 
     static String name(DeviceRequest request) throws RefusedException {
         if (!Device.isName(request.name())) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the device name is invalid",
                     "use up to 63 letters and digits, with dashes between them");
         }
@@ -41,14 +40,14 @@ final class DeviceRequests {
         try {
             key = PublicKey.ofBase64(UserText.value(text));
         } catch (IllegalArgumentException e) {
-            throw Refusal.of("the public key is malformed: " + e.getMessage(), hint);
+            throw RefusedException.of("the public key is malformed: " + e.getMessage(), hint);
         }
         byte[] bytes = key.toBytes();
         // No valid public key has the top bit set, and a point of small order fails every
         // handshake.
         if (bytes[X25519.LENGTH - 1] < 0
                 || !new X25519().agree(bytes, bytes, new byte[X25519.LENGTH])) {
-            throw Refusal.of("that is not a WireGuard public key", hint);
+            throw RefusedException.of("that is not a WireGuard public key", hint);
         }
         return key;
     }
@@ -56,7 +55,7 @@ final class DeviceRequests {
     static @Nullable Duration ttl(DeviceRequest request) throws RefusedException {
         Long seconds = request.ttlSeconds();
         if (seconds != null && (seconds < 1 || seconds > Durations.MAX.toSeconds())) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the time to live must be from 1s to " + Durations.MAX.toDays() + "d", null);
         }
         return seconds == null ? null : Duration.ofSeconds(seconds);
@@ -78,7 +77,7 @@ final class DeviceRequests {
         } else {
             return;
         }
-        throw Refusal.of(
+        throw RefusedException.of(
                 "this node already has a device named " + existing.name() + difference,
                 "choose another name, or run `warren device remove " + existing.name() + "`");
     }
@@ -101,7 +100,7 @@ final class DeviceRequests {
         }
         if (named != null) {
             if (table.conflict(named) != null) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         "network " + text + " is disabled, because another has its subnet",
                         "see `warren network list`");
             }
@@ -109,7 +108,7 @@ final class DeviceRequests {
         }
         int number = overlay.isolatedNumber(text);
         if (number == 0) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "there is no network named " + text,
                     "give a name from `warren network list`, or an isolated subnet");
         }

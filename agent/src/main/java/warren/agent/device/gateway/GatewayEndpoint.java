@@ -15,7 +15,6 @@ import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.EndpointInput;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.PublicAddresses;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.HostPort;
 import warren.control.RefusedException;
 import warren.net.Endpoint;
@@ -40,7 +39,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
                     new URI("wg://" + endpoint.address)
                             .parseServerAuthority(); // as the Android app does
         } catch (URISyntaxException _) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the WireGuard apps do not accept the host name " + endpoint.address.host(),
                     "give an address, or a name of letters, digits, dashes and dots, with --endpoint");
         }
@@ -99,7 +98,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
                 nat == null || configured ? null : HostPort.of(nat.outside().address(), port);
         Stream.ofNullable(outside).forEach(candidates::add);
         if (candidates.isEmpty()) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "this host has no address that a device can reach", "give one with --endpoint");
         }
         Comparator<HostPort> publicFirst =

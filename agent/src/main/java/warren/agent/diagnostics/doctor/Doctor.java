@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.device.Device;
 import warren.agent.device.gateway.DeviceChecks;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.status.HealthAssessor;
 import warren.agent.diagnostics.status.HealthReport;
 import warren.agent.diagnostics.status.PathFaults;
@@ -29,15 +29,11 @@ import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.ContainerStatus;
+import warren.control.DoctorResult;
 import warren.control.FastPathStatus;
-import warren.control.MemberQuestion;
-import warren.control.MemberQuestion.Ask;
-import warren.control.Message;
 import warren.control.PathSide;
 import warren.control.PeerCount;
 import warren.control.api.Diagnosis;
-import warren.control.api.DoctorDetail;
-import warren.control.api.StepDetail;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 import warren.paths.TunnelMtu;
@@ -62,7 +58,7 @@ public record Doctor(
     /// releases wait only 20 s for the report.
     private static final Duration ENTRY_POINT_DEADLINE = Duration.ofSeconds(17);
 
-    public DoctorDetail run() {
+    public DoctorResult run() {
         long deadlineNanos = core.host().nanoTime() + ENTRY_POINT_DEADLINE.toNanos();
         HealthReport healthReport = health.reassess();
         DoctorReport report = new DoctorReport(map().own().name());
@@ -112,7 +108,15 @@ public record Doctor(
         }
         List<Member> sampled = client.connected().stream().limit(SAMPLED_PEERS).toList();
         // This request comes first, because it also measures the round trips.
-        List<PathSide> sides = request(sampled, Ask.SIDE, null, PathSide.class);
+        List<PathSide> sides =
+                client
+                        .requestAll(
+                                sampled,
+                                new Request.Side(map().own().id(), null, null),
+                                DiagnosticClient.REQUEST_TIMEOUT)
+                        .stream()
+                        .map(DiagnosticClient.Response::body)
+                        .toList();
         long nowMillis = core.host().instant().toEpochMilli();
         if (!report.has(ProblemCode.JOIN_PORT_IN_USE)) {
             testJoinPort(report, map());
@@ -153,36 +157,21 @@ public record Doctor(
         List<Member> candidates = preferred.isEmpty() ? connected : preferred;
         List<Member> asked = candidates.stream().limit(SAMPLED_PEERS).toList();
         boolean restricted = RestrictedNetworks.isRestricted(now);
-        String nat = restricted ? null : JoinPortCheck.NO_NAT;
-        List<CheckResult> attempts =
-                request(asked, Ask.KNOCK, nat, StepDetail.class).stream()
-                        .map(it -> Steps.decode(it, ProblemCode.JOIN_PORT_BLOCKED))
-                        .toList();
-        JoinPortCheck.interpret(now.own().name(), attempts, restricted || preferred.isEmpty())
-                .forEach(report::addTest);
-    }
-
-    /// Asks other members about this node.
-    private <T extends Record & Message> List<T> request(
-            List<Member> members, Ask ask, @Nullable String target, Class<T> type) {
-        MemberQuestion request = MemberQuestion.about(ask, map().own().id().toString(), target);
-        List<T> responses = new ArrayList<>();
         // A member's own test of this node takes another round trip.
         Duration test =
-                members.stream()
+                asked.stream()
                         .map(client::roundTrip)
                         .max(Comparator.naturalOrder())
                         .orElse(Duration.ZERO);
-        Duration timeout =
-                DiagnosticClient.REQUEST_TIMEOUT.plus(ask == Ask.KNOCK ? test : Duration.ZERO);
-        for (var response : client.requestAll(members, request, timeout)) {
-            try {
-                responses.add(Message.read(type, response.json()));
-            } catch (IOException _) {
-                // The member runs another release.
-            }
-        }
-        return responses;
+        var knock = new Request.Knock(now.own().id(), restricted);
+        List<CheckResult> attempts =
+                client
+                        .requestAll(asked, knock, DiagnosticClient.REQUEST_TIMEOUT.plus(test))
+                        .stream()
+                        .map(it -> CheckResult.of(it.body().step(), it.body().diagnosis()))
+                        .toList();
+        JoinPortCheck.interpret(now.own().name(), attempts, restricted || preferred.isEmpty())
+                .forEach(report::addTest);
     }
 
     /// Whether this node is behind a NAT, and if so which members relay for it.
@@ -226,7 +215,7 @@ public record Doctor(
                         .filter(it -> now.usesVxlan(it.id()))
                         .limit(SAMPLED_PEERS)
                         .toList();
-        MemberQuestion echo = MemberQuestion.about(Ask.ECHO, "", null);
+        var echo = new Request.Echo();
         List<CheckResult> results = new ArrayList<>();
         for (var response : client.requestAll(near, echo, DiagnosticClient.REQUEST_TIMEOUT)) {
             String name = response.sender().record().name();
@@ -238,17 +227,17 @@ public record Doctor(
     }
 
     /// Pings the responding node's overlay address, which is routed like a container's address.
-    private boolean isReached(DiagnosticClient.Response response) {
+    private boolean isReached(DiagnosticClient.Response<ContainerStatus> response) {
         try {
-            String address = Message.read(ContainerStatus.class, response.json()).address();
+            String address = response.body().address();
             return address.isEmpty()
                     || core.host()
                             .isAnswering(
                                     IpAddress.parse(address),
                                     client.timeout(
                                             response.sender(), DiagnosticClient.PING_TIMEOUT));
-        } catch (IOException | IllegalArgumentException _) {
-            return true; // the member runs another release, so this proves nothing
+        } catch (IllegalArgumentException _) {
+            return true; // a malformed address proves nothing
         }
     }
 

@@ -5,16 +5,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import warren.agent.diagnostics.remote.Steps;
 import warren.agent.firewall.NftFeature;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.firewall.RulesetProblems;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
-import warren.control.Explanation;
+import warren.control.DoctorResult;
 import warren.control.Step;
 import warren.control.api.Diagnosis;
-import warren.control.api.DoctorDetail;
 
 /// Collects the output of `warren doctor`.
 public final class DoctorReport {
@@ -55,17 +53,15 @@ public final class DoctorReport {
         return code.isIn(findings);
     }
 
-    public DoctorDetail finish(String healthy) {
-        List<Step> steps = Steps.of(node, results);
+    public DoctorResult finish(String healthy) {
+        List<Step> steps = CheckResult.steps(node, results);
         List<Step> bad = steps.stream().filter(Step::isBad).toList();
         if (bad.isEmpty()) {
-            return new DoctorDetail(
-                    new Explanation(true, healthy, steps, Diagnosis.findings(findings)), findings);
+            return new DoctorResult(true, healthy, steps, findings);
         }
         Step first = bad.getFirst();
         String checks = bad.size() == 1 ? "1 check" : bad.size() + " checks";
         String verdict = "%s failed. %s: %s".formatted(checks, first.about(), first.text());
-        return new DoctorDetail(
-                new Explanation(false, verdict, steps, Diagnosis.findings(findings)), findings);
+        return new DoctorResult(false, verdict, steps, findings);
     }
 }

@@ -32,13 +32,8 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
     /// [Host#dial] gives up after 3 s, so a wait of almost that length proves no firewall.
     private static final Duration TOO_SLOW = Duration.ofMillis(2800);
 
-    /// The target of a `KNOCK` from a node that knows that it is not behind NAT.
-    static final String NO_NAT = "no-nat";
-
     /// Connects to a node's join port, at the addresses in its signed record.
-    ///
-    /// @param nat [#NO_NAT] if that node knows that it is not behind NAT
-    public CheckResult connectTo(Member node, String nat) throws IOException {
+    public CheckResult connectTo(Member node, boolean mayBeBehindNat) throws IOException {
         HostNetwork here;
         try (Kernel kernel = host.openKernel()) {
             here = new HostNetwork(kernel.snapshot());
@@ -64,7 +59,7 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
                     about, self + " has no route to any address of " + other);
         }
         String failure = self + " cannot connect to " + other;
-        if (!nat.equals(NO_NAT) && !node.record().content().relays().isEmpty()) {
+        if (mayBeBehindNat && !node.record().content().relays().isEmpty()) {
             return CheckResult.inconclusive(
                     about,
                     failure + ", which is normal behind NAT; join new nodes through another node");

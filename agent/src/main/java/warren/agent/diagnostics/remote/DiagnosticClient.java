@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.remote;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +14,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.peer.PathLoop;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeId;
-import warren.control.MemberQuestion;
+import warren.control.MalformedJsonException;
 
 /// Looks up other members and sends them diagnostic requests. The methods take the timeout for a
 /// fast path, and extend it with [#timeout]. Thread-safe.
@@ -35,16 +33,6 @@ public record DiagnosticClient(
 
     /// More than [#timeout] ever adds.
     private static final Duration MAX_EXTENSION = Duration.ofSeconds(6);
-
-    /// @param id the node ID in hex, as requests carry it
-    /// @return null if the ID is unknown or malformed
-    public @Nullable Member find(String id) {
-        try {
-            return map.get().member(NodeId.parse(id));
-        } catch (IllegalArgumentException _) {
-            return null;
-        }
-    }
 
     /// The members that have a working session with this node. A slow member may be suspect.
     public List<Member> connected() {
@@ -81,9 +69,9 @@ public record DiagnosticClient(
         return paths.roundTrip(member.id());
     }
 
-    /// @return null if no response arrived in time
-    public byte @Nullable [] request(Member member, MemberQuestion request, Duration timeout) {
-        return transport.request(member.address(), request.json(), () -> timeout(member, timeout));
+    /// @return null if no valid response arrived in time
+    public <R> @Nullable R request(Member member, Request<R> request, Duration timeout) {
+        return send(member, request, () -> timeout(member, timeout));
     }
 
     /// Like [#request], but extends the timeout if the member answers an echo request meanwhile. A
@@ -91,8 +79,8 @@ public record DiagnosticClient(
     ///
     /// @param hasAnswered whether the member's agent has just answered, which saves the echo
     ///     request
-    public byte @Nullable [] requestAllowingForLoad(
-            Member member, MemberQuestion request, Duration timeout, boolean hasAnswered) {
+    public <R> @Nullable R requestAllowingForLoad(
+            Member member, Request<R> request, Duration timeout, boolean hasAnswered) {
         // On a path that loses large packets, a longer wait would not bring the response.
         boolean hopeless = map.get().tunnelHealth(member.id()).losesSome();
         Duration extended = timeout.multipliedBy(hopeless ? 2 : BUSY_TIMEOUT_FACTOR);
@@ -102,12 +90,12 @@ public record DiagnosticClient(
     }
 
     /// Waits for `extended` if the member answers an echo request, or any other, in time.
-    public byte @Nullable [] requestWhileRunning(
-            Member member, MemberQuestion request, Duration timeout, Duration extended) {
+    public <R> @Nullable R requestWhileRunning(
+            Member member, Request<R> request, Duration timeout, Duration extended) {
         long startNanos = host.nanoTime();
-        return transport.request(
-                member.address(),
-                request.json(),
+        return send(
+                member,
+                request,
                 () -> {
                     boolean running = transport.hasAnsweredSince(member.address(), startNanos);
                     if (!running) {
@@ -121,23 +109,31 @@ public record DiagnosticClient(
     }
 
     /// A response and its sender.
-    public record Response(Member sender, String text) {
-        public byte[] json() {
-            return text.getBytes(UTF_8);
-        }
-    }
+    public record Response<R>(Member sender, R body) {}
 
     /// Sends a request to several members in parallel. Returns the responses that arrive in time.
-    public List<Response> requestAll(
-            List<Member> members, MemberQuestion request, Duration timeout) {
-        List<AsyncResult<Response>> all =
-                members.stream().map(it -> async(() -> response(it, request, timeout))).toList();
+    public <R> List<Response<R>> requestAll(
+            List<Member> members, Request<R> request, Duration timeout) {
+        List<AsyncResult<Response<R>>> all = new ArrayList<>();
+        for (Member member : members) {
+            all.add(
+                    async(
+                            () -> {
+                                R body = request(member, request, timeout);
+                                return body == null ? null : new Response<>(member, body);
+                            }));
+        }
         return AsyncResult.collect(host, all, timeout.plus(MAX_EXTENSION));
     }
 
-    private @Nullable Response response(Member member, MemberQuestion request, Duration timeout) {
-        byte[] json = request(member, request, timeout);
-        return json == null ? null : new Response(member, new String(json, UTF_8));
+    private <R> @Nullable R send(Member member, Request<R> request, Supplier<Duration> timeout) {
+        Request.Encoded<R> encoded = request.encode();
+        byte[] json = transport.request(member.address(), encoded.question().json(), timeout);
+        try {
+            return json == null ? null : encoded.response().read(json);
+        } catch (MalformedJsonException _) {
+            return null; // like silence, so that one member cannot hide the responses of the others
+        }
     }
 
     /// Whether a datagram of this length reaches the member, and an equally long reply returns.

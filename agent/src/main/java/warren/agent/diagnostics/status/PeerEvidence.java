@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import warren.agent.diagnostics.remote.PathEnd;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.PathSide;
 import warren.control.api.Diagnosis;
 
 /// The result of testing the path to a peer.
@@ -35,7 +35,7 @@ public record PeerEvidence(
         List<String> silentRelays,
         List<String> possibleRelays,
         @Nullable NodeRecord successor,
-        @Nullable PathEnd remote) {
+        @Nullable PathSide remote) {
     /// What a test can establish.
     public enum Fact {
         /// The peer's kernel answers a ping through the tunnel.
@@ -121,6 +121,6 @@ public record PeerEvidence(
     public List<Diagnosis> remoteFindings() {
         return remote == null
                 ? List.of()
-                : remote.findings().stream().map(each -> each.on(name())).toList();
+                : remote.diagnoses().stream().map(each -> each.on(name())).toList();
     }
 }

@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -22,8 +21,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.diagnostics.remote.PathEnd;
-import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
 import warren.agent.feature.NodeCore;
 import warren.agent.host.JoinConnection;
@@ -41,11 +39,8 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Epoch;
-import warren.control.MalformedJsonException;
-import warren.control.MemberQuestion;
-import warren.control.Message;
+import warren.control.PathSide;
 import warren.control.api.Diagnosis;
-import warren.control.api.SideDetail;
 import warren.net.IpAddress;
 import warren.paths.Contact;
 import warren.paths.SelectedPath;
@@ -106,7 +101,7 @@ public record PeerTester(
             start(tests, () -> client.echoes(peer, 0, PING_TIMEOUT) && facts.add(Fact.AGENT_REPLY));
             AsyncResult.await(core.host(), tests.running, QUICK);
         }
-        AsyncResult<PathEnd> direct = client.async(() -> askSide(peer, target, facts));
+        AsyncResult<PathSide> direct = client.async(() -> askSide(peer, target, facts));
         addKnownFacts(silentPeer, facts);
         if (!facts.contains(Fact.AGENT_REPLY)) {
             startPathTests(peer, tests);
@@ -118,7 +113,7 @@ public record PeerTester(
                 tests.running,
                 () -> direct.value() == null ? client.timeout(peer, base) : base);
         AsyncResult.await(core.host(), List.of(direct), TEST_TIMEOUT);
-        PathEnd remote = direct.value();
+        PathSide remote = direct.value();
         if (remote != null) {
             facts.add(Fact.AGENT_REPLY);
         } else if (tests.forwarded != null) {
@@ -144,7 +139,7 @@ public record PeerTester(
         final Set<HostPort> closing = ConcurrentHashMap.newKeySet();
         final List<AsyncResult<?>> running = new ArrayList<>();
         Supplier<@Nullable Boolean> probe = () -> null;
-        @Nullable AsyncResult<PathEnd> forwarded;
+        @Nullable AsyncResult<PathSide> forwarded;
         @Nullable Diagnosis route;
         @Nullable Diagnosis detour;
 
@@ -218,7 +213,7 @@ public record PeerTester(
         }
     }
 
-    private PeerEvidence evidence(SilentPeer silentPeer, Tests tests, @Nullable PathEnd remote) {
+    private PeerEvidence evidence(SilentPeer silentPeer, Tests tests, @Nullable PathSide remote) {
         Member peer = silentPeer.member();
         Boolean replied = tests.probe.get();
         if (replied != null) {
@@ -275,35 +270,22 @@ public record PeerTester(
                 .toList();
     }
 
-    private @Nullable PathEnd askSide(Member peer, @Nullable IpAddress target, Set<Fact> facts) {
-        MemberQuestion request = sideRequest(target);
+    private @Nullable PathSide askSide(Member peer, @Nullable IpAddress target, Set<Fact> facts) {
+        var request = new Request.Side(core.self(), target, null);
         if (target == null) {
-            return parse(client.request(peer, request, REQUEST_TIMEOUT));
+            return client.request(peer, request, REQUEST_TIMEOUT);
         }
         // Only the peer can test a target, so that report is worth a longer wait.
         boolean hasAnswered = facts.contains(Fact.AGENT_REPLY);
-        return parse(client.requestAllowingForLoad(peer, request, REQUEST_TIMEOUT, hasAnswered));
+        return client.requestAllowingForLoad(peer, request, REQUEST_TIMEOUT, hasAnswered);
     }
 
-    private @Nullable PathEnd askThroughOthers(Member peer) {
+    private @Nullable PathSide askThroughOthers(Member peer) {
         List<Member> others = answering(peer).stream().limit(FORWARDERS).toList();
-        List<DiagnosticClient.Response> answers =
+        var answers =
                 client.requestAll(
-                        others, sideRequest(null).by(peer.id().toString()), REQUEST_TIMEOUT);
-        return answers.isEmpty() ? null : parse(answers.getFirst().json());
-    }
-
-    private MemberQuestion sideRequest(@Nullable IpAddress target) {
-        String self = core.map().get().own().id().toString();
-        return MemberQuestion.about(MemberQuestion.Ask.SIDE, self, Objects.toString(target, null));
-    }
-
-    private static @Nullable PathEnd parse(byte @Nullable [] response) {
-        try {
-            return response == null ? null : Steps.decode(Message.read(SideDetail.class, response));
-        } catch (MalformedJsonException _) {
-            return null;
-        }
+                        others, new Request.Side(core.self(), null, peer.id()), REQUEST_TIMEOUT);
+        return answers.isEmpty() ? null : answers.getFirst().body();
     }
 
     private void addKnownFacts(SilentPeer silentPeer, Set<Fact> facts) {

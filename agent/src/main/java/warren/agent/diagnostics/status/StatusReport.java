@@ -35,8 +35,6 @@ import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.Status;
 import warren.control.api.PathInfo;
-import warren.control.api.PeerDetail;
-import warren.control.api.StatusDetail;
 import warren.net.PeerState;
 import warren.paths.Contact;
 
@@ -62,7 +60,7 @@ public record StatusReport(
                 NodeAddress.of(cluster.id(), own.id()).toString());
     }
 
-    public StatusDetail status(HealthReport health, KeyStatus key) {
+    public Status status(HealthReport health, KeyStatus key) {
         NetworkMap now = core.map().get();
         NodeRecord own = now.own();
         Membership self = membership();
@@ -88,20 +86,18 @@ public record StatusReport(
                         .filter(now::usesVxlan)
                         .map(now::name)
                         .toList();
-        var status =
-                new Status(
-                        Status.State.JOINED,
-                        self.cluster(),
-                        self.network(),
-                        node,
-                        containers,
-                        List.of(),
-                        secret(),
-                        health.count(),
-                        unencrypted,
-                        VersionReport.count(now.peers()),
-                        key);
-        return StatusDetail.of(status, health.findings());
+        return new Status(
+                Status.State.JOINED,
+                self.cluster(),
+                self.network(),
+                node,
+                containers,
+                secret(),
+                health.count(),
+                unencrypted,
+                VersionReport.count(now.peers()),
+                key,
+                health.findings());
     }
 
     /// The number of the newest secret, and which nodes have it as far as this node knows.
@@ -143,18 +139,8 @@ public record StatusReport(
     }
 
     /// The other nodes as `warren peers` shows them, with current counters.
-    public List<PeerDetail> peers() {
-        return summaries(currentContacts()).stream().map(this::detail).toList();
-    }
-
-    private PeerDetail detail(PeerSummary peer) {
-        Duration forgetAfter = peer.member().record().forgetAfter();
-        return new PeerDetail(
-                status(peer),
-                peer.pathInfo(core.map().get()),
-                forgetAfter != null,
-                forgetAfter == null ? null : (Long) forgetAfter.toSeconds(),
-                peer.member().record().entryPoint() != null);
+    public List<PeerStatus> peers() {
+        return summaries(currentContacts()).stream().map(this::status).toList();
     }
 
     /// The peers that [#peers] lists, with counters up to five seconds old. Waits for no loop.
@@ -205,13 +191,13 @@ public record StatusReport(
         NetworkMap now = core.map().get();
         NodeRecord record = peer.member().record();
         PeerState state = peer.contact().state();
+        Duration forgetAfter = record.forgetAfter();
         return new PeerStatus(
                 record.name(),
                 record.id().toString(),
                 peer.member().address().toString(),
                 record.content().wireguardKey().toBase64(),
                 peer.state(),
-                peer.pathInfo(now).text(),
                 peer.endpoint(),
                 peer.handshakeSeconds(core.host().instant()),
                 state == null ? 0 : state.rxBytes(),
@@ -223,7 +209,10 @@ public record StatusReport(
                 core.gossip().status().unreadable().stream()
                         .filter(input -> input.sender().equals(record.id()))
                         .map(input -> VersionReport.describe(input, now).line())
-                        .toList());
+                        .toList(),
+                peer.pathInfo(now),
+                forgetAfter == null ? null : (Long) forgetAfter.toSeconds(),
+                record.entryPoint() != null);
     }
 
     private static List<String> texts(List<?> values) {

@@ -6,16 +6,13 @@ import java.util.Objects;
 import java.util.Optional;
 import warren.agent.container.Ports;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.Request;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
-import warren.control.ContainerStatus;
-import warren.control.MalformedJsonException;
-import warren.control.MemberQuestion;
-import warren.control.Message;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 
@@ -99,15 +96,9 @@ record ConnectionPlanner(
     }
 
     private Optional<IpAddress> askAddress(Member peer) {
-        var echo = MemberQuestion.about(MemberQuestion.Ask.ECHO, "", null);
-        byte[] response = client.request(peer, echo, DiagnosticClient.REQUEST_TIMEOUT);
-        try {
-            String text =
-                    response == null ? "" : Message.read(ContainerStatus.class, response).address();
-            return Optional.ofNullable(TargetResolver.parse(text))
-                    .filter(it -> targets.owns(peer, it));
-        } catch (MalformedJsonException _) {
-            return Optional.empty();
-        }
+        return Optional.ofNullable(
+                        client.request(peer, new Request.Echo(), DiagnosticClient.REQUEST_TIMEOUT))
+                .map(it -> TargetResolver.parse(it.address()))
+                .filter(it -> targets.owns(peer, it));
     }
 }

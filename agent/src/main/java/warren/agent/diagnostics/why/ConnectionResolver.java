@@ -9,10 +9,9 @@ import warren.agent.dns.DnsQuery;
 import warren.agent.dns.ResolverFiles;
 import warren.agent.map.LiveMap;
 import warren.agent.names.Names;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.NamedAddress;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
@@ -87,17 +86,15 @@ public final class ConnectionResolver {
             throws RefusedException {
         List<Connection> isolated = planner.isolated(source, targets.find(name), service);
         if (isolated.isEmpty()) {
-            throw noReplica(name);
+            throw Diagnosis.of(
+                            TargetResolver.UNKNOWN_NAME,
+                            "the service "
+                                    + name
+                                    + " has no running replica, so its stable address refuses connections")
+                    .fix("start the service, or check its name with `warren containers`")
+                    .refusal();
         }
         return new Destinations(isolated, null, List.of());
-    }
-
-    static RefusedException noReplica(String service) {
-        return Refusal.of(
-                "the service "
-                        + service
-                        + " has no running replica, so its stable address refuses connections",
-                "start the service, or check its name with `warren containers`");
     }
 
     /// For `NAME.NETWORK`, if the source is not on that network.
@@ -110,7 +107,7 @@ public final class ConnectionResolver {
         List<Connection> isolated = planner.isolated(source, found, service);
         if (isolated.isEmpty()) {
             throw service.isLocalhost()
-                    ? TargetResolver.loopback(wanted, source.name()).exception()
+                    ? TargetResolver.loopback(wanted, source.name()).refusal()
                     : targets.notFound(wanted);
         }
         return new Destinations(isolated, null, List.of());
@@ -142,7 +139,7 @@ public final class ConnectionResolver {
         String note =
                 "/etc/hosts in %s gives %s the address %s".formatted(source.name(), wanted, pinned);
         if (pinned.toInetAddress().isLoopbackAddress()) {
-            RefusalDetail advice = TargetResolver.loopback(wanted, source.name());
+            Diagnosis advice = TargetResolver.loopback(wanted, source.name());
             return new Destinations(
                     List.of(),
                     null,

@@ -7,10 +7,9 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.dns.DnsQuery;
 import warren.agent.names.NameView;
 import warren.agent.names.Names;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.NamedAddress;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.control.text.NameList;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
@@ -28,21 +27,21 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
             }
             if (view.isReserved(name)) {
                 refuseIfOnlyOnBridge(view, source, service);
-                throw RefusalDetail.of(
+                throw Diagnosis.of(
                                 "%s can reach only its own Compose project's service %s, which is not running"
                                         .formatted(source.name(), service.baseName()))
                         .because("another project's service has the same name")
                         .fix("start the service in the project of " + source.name())
                         .fix(
                                 "if both are replicas of one service that stores no data, give the projects the same name")
-                        .exception();
+                        .refusal();
             }
             List<Target> replicas = targets.replicasAt(view.replicas(name), name);
             if (replicas.isEmpty()) {
                 continue;
             }
             if (!service.isFullName() && view.needsDomain(name)) {
-                throw Refusal.of(
+                throw RefusedException.of(
                         "the name " + name + " resolves only with its domain",
                         "use " + name + "." + Names.DOMAIN + ", both here and in the application");
             }
@@ -89,7 +88,7 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
             throws RefusedException {
         String name = service.baseName();
         if (view.isEngineName(name)) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "%s shares only an ordinary Docker network with %s, so %s does not lead to it"
                             .formatted(name, source.name(), service.name()),
                     "use the name "

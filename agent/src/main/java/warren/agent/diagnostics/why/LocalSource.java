@@ -15,7 +15,6 @@ import warren.agent.container.Readiness;
 import warren.agent.dns.DnsQuery;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.names.Names;
-import warren.agent.problem.Refusal;
 import warren.control.RefusedException;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
@@ -106,7 +105,7 @@ final class LocalSource {
         Set<String> paused =
                 names.containers().stream()
                         .filter(it -> Readiness.PAUSED.label().equals(it.readiness()))
-                        .map(it -> it.container().address())
+                        .map(it -> it.address())
                         .collect(Collectors.toSet());
         return it -> paused.contains(String.valueOf(tester.map().get().ipv4(it.address())));
     }
@@ -114,7 +113,7 @@ final class LocalSource {
     private synchronized void take(Target source, int connections, boolean forMember)
             throws RefusedException {
         if (!(forMember ? remoteLimit : localLimit).take(connections, tester.host().nanoTime())) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     source.nodeName() + " has tried too many connections", "wait a few seconds");
         }
     }

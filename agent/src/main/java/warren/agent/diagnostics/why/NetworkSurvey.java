@@ -56,7 +56,7 @@ record NetworkSurvey(TargetResolver targets) {
                 ends.stream().flatMap(it -> targets.addressesOf(it).stream()).collect(toSet());
         Set<String> occupied =
                 targets.names().containers().stream()
-                        .map(it -> IpAddress.parse(it.container().address()))
+                        .map(it -> IpAddress.parse(it.address()))
                         .filter(it -> !own.contains(it))
                         .map(it -> targets.names().title(targets.network(it)))
                         .collect(toSet());

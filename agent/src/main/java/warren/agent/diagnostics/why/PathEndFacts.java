@@ -3,13 +3,13 @@ package warren.agent.diagnostics.why;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.LinkFault;
 import warren.agent.container.Readiness;
 import warren.agent.device.gateway.DeviceChecks;
-import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.RouteLookup;
 import warren.agent.problem.CheckResult;
@@ -30,6 +30,22 @@ record PathEndFacts(
         List<DeviceChecks.State> devices) {
     /// Limits the findings so that the response fits in one datagram.
     private static final int MAX_FINDINGS = 4;
+
+    /// The subjects of the checks that report these problems. All others concern the "agent".
+    private static final Map<String, ProblemCode> SUBJECTS =
+            Map.of(
+                    "firewall",
+                    ProblemCode.FIREWALL_DROPS_TUNNEL,
+                    "input",
+                    ProblemCode.FIREWALL_DROPS_GOSSIP,
+                    "forwarding",
+                    ProblemCode.FIREWALL_DROPS_FORWARDING,
+                    "route",
+                    ProblemCode.ROUTE_CONFLICT,
+                    "clock",
+                    ProblemCode.CLOCK_BEHIND,
+                    "container",
+                    ProblemCode.CONTAINER_FIREWALL);
 
     /// A container as its own node sees it.
     ///
@@ -143,7 +159,7 @@ record PathEndFacts(
     /// @param node the name of this node
     List<CheckResult> checks(String node) {
         List<CheckResult> checks = new ArrayList<>();
-        findings().forEach(each -> checks.add(Steps.onPath(each)));
+        findings().forEach(each -> checks.add(CheckResult.failed(subject(each), each)));
         if (checks.isEmpty() && local.stream().noneMatch(PathEndFacts::isDrop)) {
             checks.add(CheckResult.passed("firewall", HostChecks.NO_DROPS));
         }
@@ -168,10 +184,24 @@ record PathEndFacts(
             }
         }
         for (DeviceChecks.State each : devices) {
-            if (each.finding() == null) { // other nodes look for a step about a container
+            if (each.finding() == null) { // version 0.3.0 looks for a step about a container
                 checks.add(CheckResult.passed("container", each.connected()));
             }
         }
         return checks;
+    }
+
+    private static String subject(Diagnosis finding) {
+        return SUBJECTS.entrySet().stream()
+                .filter(it -> it.getValue().matches(finding))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse("agent");
+    }
+
+    /// Whether a container or device on the path responds to this node.
+    boolean anyResponds() {
+        return containers.stream().anyMatch(ContainerState::answers)
+                || devices.stream().anyMatch(it -> it.finding() == null);
     }
 }

@@ -13,7 +13,6 @@ import warren.agent.container.Container;
 import warren.agent.container.LinkFault;
 import warren.agent.device.Device;
 import warren.agent.device.gateway.DeviceChecks;
-import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.RouteLookup;
 import warren.agent.host.Host;
@@ -28,6 +27,7 @@ import warren.agent.peer.PathLoop;
 import warren.agent.problem.CheckResult;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
+import warren.control.PathSide;
 import warren.control.api.Diagnosis;
 import warren.linux.route.Link;
 import warren.net.IpAddress;
@@ -44,11 +44,11 @@ public record PathEndInspector(
 
     /// @param peer the node at the other end; null if both ends are on this node
     /// @param target the container or device at the far end of the path; null for a node
-    public PathEnd check(@Nullable Member peer, @Nullable IpAddress target) throws IOException {
+    public PathSide check(@Nullable Member peer, @Nullable IpAddress target) throws IOException {
         return check(peer, null, target, CheckResult.findingsOf(hostChecks.results()));
     }
 
-    PathEnd check(
+    PathSide check(
             @Nullable Member peer,
             @Nullable IpAddress source,
             @Nullable IpAddress target,
@@ -95,7 +95,14 @@ public record PathEndInspector(
         var facts = new PathEndFacts(local, nat, routes, seen, connected);
         long clockMillis = host.instant().toEpochMilli();
         Long heardSeconds = peer == null ? null : secondsSinceReceived(peer);
-        return new PathEnd(name, clockMillis, heardSeconds, facts.checks(name));
+        List<CheckResult> checks = facts.checks(name);
+        return new PathSide(
+                name,
+                clockMillis,
+                heardSeconds,
+                CheckResult.steps(name, checks),
+                CheckResult.findingsOf(checks),
+                facts.anyResponds());
     }
 
     /// The NAT between this node and others; null if there is none.

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.Member;
 import warren.cluster.secret.Eviction;
-import warren.control.Explanation;
+import warren.control.Message;
 import warren.control.RefusedException;
 import warren.control.WhyRequest;
-import warren.control.api.WhyDetail;
+import warren.control.WhyResult;
+import warren.control.api.WhyRefusal;
 import warren.control.text.NameList;
 import warren.control.text.UserText;
 import warren.net.IpAddress;
@@ -34,15 +34,14 @@ public final class PathExplainer {
         this.resolver = resolver;
         this.placements = placements;
         this.local = new LocalSource(resolver, tester);
-        this.remote =
-                new RemoteSource(new WhyRequests(client, targets, local), resolver, tester.ports());
+        this.remote = new RemoteSource(local, resolver, tester.ports());
     }
 
     /// One request to the node of a source.
     private record Job(Target source, Service service) {}
 
     /// Explains whether one node or container reaches another, and why.
-    public WhyDetail why(WhyRequest request) throws IOException {
+    public WhyResult why(WhyRequest request) throws IOException {
         List<WhyReport> parts = new ArrayList<>();
         String from = request.from();
         List<Target> named = from == null ? List.of(targets.node(null)) : targets.find(from);
@@ -74,11 +73,7 @@ public final class PathExplainer {
             parts.addAll(Replicas.inParallel(client, jobs(sources, service, owners), this::run));
         } catch (RefusedException e) {
             // Only now, because a source on another node may know the name.
-            throw placed.explainIfUnknown(
-                    e,
-                    stable == null || first.isNode()
-                            ? targets.notFound(name)
-                            : ConnectionResolver.noReplica(stable));
+            throw TargetResolver.isUnknownName(e) ? placed.explain(e) : e;
         }
         boolean isOnHostNetwork = first.isNode() && named.isEmpty();
         if (isOnHostNetwork && isShortContainerName(service)) {
@@ -106,25 +101,17 @@ public final class PathExplainer {
                 : remote.test(node, job.source, job.service);
     }
 
-    /// See [MemberQuestion.Ask#WHY]. A response without a headline is a refusal.
+    /// See [Request.Why].
     ///
     /// @param address a container or device of this node; null for the node itself
-    public WhyDetail handle(@Nullable IpAddress address, String to) throws IOException {
+    public Message handle(@Nullable IpAddress address, String to) throws IOException {
         Target source = address == null ? targets.node(null) : targets.on(null, address);
         try {
             return local.test(source, Service.parse(to, targets), /* forMember= */ true)
                     .foundBy(source.nodeName())
                     .finish(source.name(), to);
         } catch (RefusedException e) {
-            return new WhyDetail(
-                    new Explanation(false, e.problem().line(), List.of()),
-                    null,
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    List.of(),
-                    null,
-                    null);
+            return new WhyRefusal(e.problem().line(), TargetResolver.isUnknownName(e));
         }
     }
 
@@ -157,7 +144,7 @@ public final class PathExplainer {
             return Replicas.limit(named, Replicas.MAX_SOURCES, name, notes);
         }
         if (Service.hasPort(name)) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the source " + name + " cannot have a port",
                     "name the client first, as in `warren why CLIENT SERVER:PORT`");
         }

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.diagnostics.remote.PathEnd;
+import warren.agent.diagnostics.remote.PreviousRelease;
 import warren.agent.diagnostics.status.HealthReport;
 import warren.agent.diagnostics.status.PathFaults;
 import warren.agent.diagnostics.status.PeerEvidence;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
+import warren.control.PathSide;
 import warren.control.api.Diagnosis;
 
 /// What the nodes at both ends report about a path, whatever the port. Pure.
@@ -52,13 +53,13 @@ record PathInspection(
     /// @param crossesUnderlay whether one end is a device
     static PathInspection local(
             Connection connection,
-            PathEnd own,
+            PathSide own,
             HealthReport health,
             boolean exists,
             boolean crossesUnderlay) {
         List<Diagnosis> faults =
                 exists
-                        ? blocking(connection, own.findings().stream())
+                        ? blocking(connection, own.diagnoses().stream())
                                 .filter(
                                         it ->
                                                 crossesUnderlay
@@ -68,31 +69,34 @@ record PathInspection(
                                 .toList()
                         : List.of(PathProblems.missing(connection.to()));
         return new PathInspection(
-                null, true, null, faults, List.of(), health.findings(), own.checks());
+                null, true, null, faults, List.of(), health.findings(), CheckResult.of(own));
     }
 
     /// @param detour why the path is not direct; empty if it is, or if no reason is known
     static PathInspection remote(
             Connection connection,
-            PathEnd own,
+            PathSide own,
             HealthReport health,
             PeerEvidence peer,
             List<Diagnosis> detour) {
-        PathEnd remote = peer.remote();
+        PathSide remote = peer.remote();
         boolean inspected = remote != null && !peer.has(PeerEvidence.Fact.REPORT_FORWARDED);
         List<Diagnosis> atEnds =
-                Stream.concat(own.findings().stream(), peer.remoteFindings().stream()).toList();
+                Stream.concat(own.diagnoses().stream(), peer.remoteFindings().stream()).toList();
         List<Diagnosis> faults = new ArrayList<>(blocking(connection, atEnds.stream()).toList());
         List<Diagnosis> others = new ArrayList<>(atEnds);
         others.removeIf(it -> !ProblemCode.FIREWALL_DROPS_NDP.matches(it));
-        List<CheckResult> checks = new ArrayList<>(own.checks());
+        List<CheckResult> checks = new ArrayList<>(CheckResult.of(own));
         if (remote != null) {
-            if (inspected && faults.isEmpty() && !connection.to().isNode() && !remote.hasTarget()) {
+            if (inspected
+                    && faults.isEmpty()
+                    && !connection.to().isNode()
+                    && !PreviousRelease.targetResponds(remote)) {
                 faults.add(PathProblems.missing(connection.to()));
             }
             Diagnosis skew = PathFaults.skew(peer.name(), remote.clockMillis() - own.clockMillis());
             Stream.ofNullable(skew).forEach(others::add);
-            checks.addAll(remote.checks());
+            checks.addAll(CheckResult.of(remote));
             checks.add(CheckResult.of("clock", "the clocks agree", skew));
         }
         others.addAll(detour);

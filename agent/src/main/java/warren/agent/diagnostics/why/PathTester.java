@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.container.Container;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.status.HealthAssessor;
 import warren.agent.diagnostics.status.HealthReport;
 import warren.agent.diagnostics.status.PathFaults;
@@ -27,6 +26,7 @@ import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
+import warren.control.PathSide;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.paths.PathSnapshot;
@@ -285,7 +285,7 @@ public record PathTester(
         HealthReport found = health.assessWith(evidence);
         List<Diagnosis> local = new ArrayList<>(CheckResult.findingsOf(found.local()));
         local.addAll(found.tolerated());
-        PathEnd own = inspector.check(peer, from.workload(), to.workload(), local);
+        PathSide own = inspector.check(peer, from.workload(), to.workload(), local);
         if (evidence == null) {
             return PathInspection.local(
                     connection, own, found, exists(to), isDevice(from) || isDevice(to));

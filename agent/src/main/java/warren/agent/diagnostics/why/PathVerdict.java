@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.diagnostics.remote.Steps;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Attempt;
@@ -152,12 +151,12 @@ record PathVerdict(
                 .orElseGet(() -> new Row(true, NO_PATH, PathProblems.unexplained(connection)));
     }
 
-    /// Whether the source answers no ping, and its own ping to another node has failed too. Older
-    /// agents identify the silent container only in their text.
+    /// Whether the source answers no ping, and its own ping to another node has failed too. The
+    /// source's node is this node, whose problems name no node.
     private boolean isSourceCutOff() {
         Diagnosis silent = path.fault(ProblemCode.CONTAINER_FIREWALL);
         return silent != null
-                && silent.line().contains("(" + connection.from().address() + ")")
+                && silent.node() == null
                 && !connection.from().nodeName().equals(connection.to().nodeName())
                 && port.admitsPing();
     }
@@ -229,7 +228,7 @@ record PathVerdict(
                 causes,
                 problems,
                 path.unrelated(),
-                Steps.of(self, checks));
+                CheckResult.steps(self, checks));
     }
 
     /// A check is not bad if the reply has disproved its finding, or the finding does not matter.

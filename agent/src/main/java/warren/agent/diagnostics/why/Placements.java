@@ -11,13 +11,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.diagnostics.remote.Request;
 import warren.cluster.node.Member;
-import warren.control.MalformedJsonException;
-import warren.control.MemberQuestion;
-import warren.control.Message;
 import warren.control.RefusedException;
+import warren.control.api.Diagnosis;
 import warren.control.api.Placement;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 import warren.control.text.NameList;
 import warren.control.text.NameText;
@@ -32,7 +30,7 @@ public record Placements(
     /// Limits the requests that a misspelt name causes in a large cluster.
     private static final int MAX_ASKED = 64;
 
-    /// See [MemberQuestion.Ask#PLACEMENT].
+    /// See [Request.Locate].
     public Placement handle(String name) {
         AsyncResult<Placement> found = client.async(() -> local.apply(name));
         AsyncResult.await(client.host(), List.of(found), DiagnosticClient.REQUEST_TIMEOUT);
@@ -43,32 +41,24 @@ public record Placements(
     ///
     /// @param owners the containers and nodes whose networks those containers use
     /// @param unusable why the remaining containers cannot be tested, the likeliest to matter first
-    record Found(List<Target> owners, List<RefusalDetail> unusable) {
+    record Found(List<Target> owners, List<Diagnosis> unusable) {
         static final Found NOTHING = new Found(List.of(), List.of());
-
-        /// Keeps `refused` unless it says the same as `unknown`. Another node sends its refusal as
-        /// one line of text, which ends with that node's own hint.
-        RefusedException explainIfUnknown(RefusedException refused, RefusedException unknown) {
-            return refused.problem().error().startsWith(unknown.problem().error())
-                    ? explain(refused)
-                    : refused;
-        }
 
         /// Replaces the refusal of an unknown name, if more is known about that name.
         RefusedException explain(RefusedException unknown) {
             if (!owners.isEmpty() || unusable.isEmpty()) {
                 return unknown;
             }
-            RefusalDetail first = unusable.getFirst();
-            List<String> others = unusable.stream().skip(1).map(RefusalDetail::summary).toList();
-            return (others.isEmpty() ? first : first.because(NameList.of(others, 3))).exception();
+            Diagnosis first = unusable.getFirst();
+            List<String> others = unusable.stream().skip(1).map(Diagnosis::summary).toList();
+            return (others.isEmpty() ? first : first.because(NameList.of(others, 3))).refusal();
         }
     }
 
     /// @param connect advises how to connect a container that is on no Warren network
     Found find(String name, Function<NetworkAdvice.End, Remedy> connect) throws RefusedException {
         List<Target> owners = new ArrayList<>();
-        List<RefusalDetail> unusable = new ArrayList<>();
+        List<Diagnosis> unusable = new ArrayList<>();
         for (Map.Entry<Target, Placement> each : ranked(askAll(name), name)) {
             Placement placement = each.getValue();
             if (placement.kind() != Placement.Kind.UNKNOWN || placement.state() != null) {
@@ -130,21 +120,16 @@ public record Placements(
         Map<Target, Placement> found = new LinkedHashMap<>();
         found.put(targets.node(null), handle(name));
         List<Member> asked = client.connected().stream().limit(MAX_ASKED).toList();
-        var request = MemberQuestion.about(MemberQuestion.Ask.PLACEMENT, "", name);
-        for (var response : client.requestAll(asked, request, DiagnosticClient.REQUEST_TIMEOUT)) {
-            try {
-                found.put(
-                        targets.node(response.sender()),
-                        Message.read(Placement.class, response.json()));
-            } catch (MalformedJsonException _) {
-                // Counts as no reply: one member must not hide the other replies.
-            }
+        for (var response :
+                client.requestAll(
+                        asked, new Request.Locate(name), DiagnosticClient.REQUEST_TIMEOUT)) {
+            found.put(targets.node(response.sender()), response.body());
         }
         return found;
     }
 
     /// @param hasRule whether the container is attached, and has an access rule
-    static RefusalDetail unusable(
+    static Diagnosis unusable(
             String wanted,
             Placement placement,
             String node,
@@ -155,22 +140,22 @@ public record Placements(
         String quoted = ShellText.quote(name);
         String owner = Objects.requireNonNullElse(placement.owner(), name);
         Remedy readLog = Remedy.of("read its log on " + node, "docker logs " + quoted);
-        RefusalDetail unattached =
-                RefusalDetail.of(name + " runs on " + node + ", but is on no Warren network");
+        Diagnosis unattached =
+                Diagnosis.of(name + " runs on " + node + ", but is on no Warren network");
         if (placement.owner() != null) {
             unattached = unattached.because(name + " is a sidecar of " + owner);
         }
         return switch (state(placement)) {
             case RESTARTING ->
-                    RefusalDetail.of(name + " keeps restarting on " + node)
+                    Diagnosis.of(name + " keeps restarting on " + node)
                             .because("it has exited, and Docker is waiting to start it again")
                             .fix(readLog);
             case STOPPED ->
-                    RefusalDetail.of(name + " is stopped on " + node)
+                    Diagnosis.of(name + " is stopped on " + node)
                             .fix("start it on " + node, "docker start " + quoted)
                             .fix(readLog);
             case PAUSED ->
-                    RefusalDetail.of(name + " is paused on " + node)
+                    Diagnosis.of(name + " is paused on " + node)
                             .fix(PathEndFacts.unpause(name, node));
             case ORPHANED ->
                     unattached
@@ -198,7 +183,7 @@ public record Placements(
                             .fix(
                                     "in Compose, add that network to the service's `networks`, with that rule in its `driver_opts`, and recreate the service");
             case ALIAS_MISSING ->
-                    RefusalDetail.of(name + " runs on " + node + ", but lacks the name " + service)
+                    Diagnosis.of(name + " runs on " + node + ", but lacks the name " + service)
                             .because(
                                     "`docker network connect` gives a container the name of its service only with `--alias`")
                             .fix(recreate(service, node, hasRule));

@@ -1,27 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why;
 
-import java.io.IOException;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
 import warren.agent.diagnostics.remote.DiagnosticClient;
-import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.remote.Request;
 import warren.agent.problem.CheckResult;
-import warren.agent.problem.ProblemCode;
 import warren.cluster.node.Member;
-import warren.control.MemberQuestion;
-import warren.control.Message;
 import warren.control.Step;
 import warren.control.api.Diagnosis;
-import warren.control.api.PortDetail;
+import warren.control.api.PortReport;
 import warren.net.IpAddress;
 
 /// Asks the destination's node whether its rules admit a connection, and whether anything listens.
 /// Thread-safe; blocks until that node answers.
 public record PortChecks(TargetResolver targets, DiagnosticClient client, PortInspector local) {
 
-    /// See [PortDetail] for the other components.
+    /// See [PortReport] for the other components.
     ///
     /// @param rule null if the destination has no rule
     /// @param admitsPing false if a rule refuses pings, or if the destination's rule was not read
@@ -78,7 +73,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
             return State.unchecked(hasRule);
         }
 
-        PortDetail detail = ask(connection);
+        PortReport detail = ask(connection);
         if (detail == null) {
             Target to = connection.to();
             return new State(
@@ -90,7 +85,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                     null,
                     hasRule ? PathProblems.ruleUnknown(to) : PathProblems.uninspected(to));
         }
-        CheckResult rule = Steps.decode(detail.rule(), ProblemCode.ACCESS_DENIED);
+        CheckResult rule = CheckResult.of(detail.rule().step(), detail.rule().diagnosis());
         Integer port = detail.admittedPort();
         return new State(
                 hasRule || rule.isBad() ? rule : null,
@@ -102,25 +97,18 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                 null);
     }
 
-    private @Nullable PortDetail ask(Connection connection) {
+    private @Nullable PortReport ask(Connection connection) {
         Target from = connection.from();
-
-        String sender = Objects.toString(from.workload(), targets.nodeId(from).toString());
-        String destination = connection.address() + " " + connection.ports();
+        var request =
+                new Request.Access(
+                        from.workload(),
+                        from.workload() == null ? targets.nodeId(from) : null,
+                        connection.address(),
+                        connection.ports());
         Member node = connection.to().node();
-        try {
-            if (node == null) {
-                return local.handle(sender, destination);
-            }
-            byte[] response =
-                    client.requestAllowingForLoad(
-                            node,
-                            MemberQuestion.about(MemberQuestion.Ask.ACCESS, sender, destination),
-                            DiagnosticClient.REQUEST_TIMEOUT,
-                            /* hasAnswered= */ false);
-            return response == null ? null : Message.read(PortDetail.class, response);
-        } catch (IOException _) {
-            return null; // a malformed response counts as no response
-        }
+        return node == null
+                ? local.handle(request)
+                : client.requestAllowingForLoad(
+                        node, request, DiagnosticClient.REQUEST_TIMEOUT, /* hasAnswered= */ false);
     }
 }

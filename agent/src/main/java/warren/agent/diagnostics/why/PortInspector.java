@@ -12,7 +12,7 @@ import warren.agent.container.AccessRule;
 import warren.agent.container.Container;
 import warren.agent.container.PendingRule;
 import warren.agent.container.Ports;
-import warren.agent.diagnostics.remote.Steps;
+import warren.agent.diagnostics.remote.Request;
 import warren.agent.firewall.HostPorts;
 import warren.agent.host.Host;
 import warren.agent.map.LiveMap;
@@ -20,8 +20,7 @@ import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
 import warren.cluster.node.NodeAddress;
-import warren.cluster.node.NodeId;
-import warren.control.api.PortDetail;
+import warren.control.api.PortReport;
 import warren.net.IpAddress;
 
 /// Finds out whether this node's rules admit a connection, and whether anything listens for it.
@@ -29,39 +28,32 @@ import warren.net.IpAddress;
 public record PortInspector(
         Host host, LiveMap map, Names names, Supplier<Admissions> admissions, HostPorts hostPorts) {
     private static final String ABOUT = "rule";
-    private static final String PING = Ports.PING.toString();
 
-    /// See [MemberQuestion.Ask#ACCESS].
-    public PortDetail handle(String sender, String destination) throws IOException {
-        String[] parts = destination.split(" ", 2);
-        String ports = parts[parts.length - 1];
-        try {
-            IpAddress target = IpAddress.parse(parts[0]);
-            return describe(sender, target, ports.equals(PING) ? Ports.PING : Ports.parse(ports));
-        } catch (IllegalArgumentException e) {
-            throw new IOException("malformed request", e);
-        }
-    }
-
-    private PortDetail describe(String sender, IpAddress target, Ports ports) {
+    public PortReport handle(Request.Access request) {
+        IpAddress target = request.target();
+        Ports ports = request.ports();
         NetworkMap now = map.get();
         String here = now.own().name();
         IpAddress hostAddress = now.local().addresses().host();
-        IpAddress source = sender.contains(".") ? IpAddress.parse(sender) : null;
+        IpAddress source = request.container();
+        String sender =
+                source == null
+                        ? now.name(Objects.requireNonNull(request.node()))
+                        : Objects.requireNonNullElse(names.nameOf(source), source.toString());
         Container container = now.container(target);
         boolean toHost =
                 target.equals(nodeAddress())
                         || (hostAddress != null && hostAddress.equals(now.ipv4(target)));
         boolean exempt =
                 source == null
-                        ? sender.equals(now.own().id().toString())
+                        ? now.own().id().equals(request.node())
                         : source.equals(hostAddress) || source.equals(now.ipv4(target));
         CheckResult rule = CheckResult.passed(ABOUT, "no access rule applies");
         List<Ports> admitted = List.of(Ports.ALL);
         if (!exempt && container != null && container.rule() != null) {
             List<AccessRule.Entry> entries = admissions.get().admitting(container, source);
             admitted = entries.stream().map(AccessRule.Entry::ports).toList();
-            String who = (source == null ? "node " : "") + nameOf(sender, source);
+            String who = (source == null ? "node " : "") + sender;
             // A name that the rule already uses may cover all replicas of the client.
             who =
                     entries.stream()
@@ -93,10 +85,10 @@ public record PortInspector(
         Ports tried = substitute == null ? ports : Ports.parse(":" + substitute + "/tcp");
         Listeners sockets =
                 tried.first() != 0 && !rule.isBad() && (toHost || container != null)
-                        ? listeners(nameOf(sender, source), container, target, tried)
+                        ? listeners(sender, container, target, tried)
                         : null;
-        return new PortDetail(
-                Steps.encode(here, rule),
+        return new PortReport(
+                rule.toMessage(here),
                 admitsPing,
                 substitute,
                 sockets == null ? null : Objects.toString(sockets.accepting(), null),
@@ -113,13 +105,6 @@ public record PortInspector(
                 ? hostPorts.isOpenToNodes(
                         ports.first(), ports.protocols().contains(Ports.Protocol.TCP))
                 : hostPorts.served().contains(ports.first());
-    }
-
-    /// @param source null for a node
-    private String nameOf(String sender, @Nullable IpAddress source) {
-        return source == null
-                ? map.get().name(NodeId.parse(sender))
-                : Objects.requireNonNullElse(names.nameOf(source), sender);
     }
 
     private static @Nullable Integer firstTcpPort(List<Ports> admitted) {

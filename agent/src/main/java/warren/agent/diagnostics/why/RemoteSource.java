@@ -2,24 +2,65 @@
 package warren.agent.diagnostics.why;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import warren.agent.container.Ports;
+import warren.agent.diagnostics.remote.PreviousRelease;
+import warren.agent.diagnostics.remote.Request;
+import warren.agent.diagnostics.remote.WhyResponse;
 import warren.cluster.node.Member;
+import warren.control.RefusedException;
+import warren.control.api.Diagnosis;
+import warren.control.api.WhyRefusal;
 
 /// Asks another node to try the connections of its container. If that node is silent, the result is
 /// a prediction. Thread-safe.
-record RemoteSource(WhyRequests requests, ConnectionResolver resolver, PortChecks ports) {
+record RemoteSource(LocalSource local, ConnectionResolver resolver, PortChecks ports) {
+    /// How long another node may take for all its tests, on a fast path.
+    private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(40);
+
+    /// How long to wait for a node that does not even answer an echo request.
+    private static final Duration SILENT_TIMEOUT = Duration.ofSeconds(2);
+
     WhyReport test(Member node, Target source, Service service) throws IOException {
         String name = source.nodeName();
-        WhyRequests.Response response = requests.send(node, source, service.toString());
-        WhyReport report = response.report(name);
-        return report != null
-                ? report
-                : predictAll(
+        var request = new Request.Why(source.workload(), service.toString());
+        WhyResponse response =
+                ports.client().requestWhileRunning(node, request, SILENT_TIMEOUT, REMOTE_TIMEOUT);
+        if (response == null) {
+            WhyReport toNode =
+                    local.test(
+                            resolver.targets().node(null),
+                            new Service(node.id().toString(), Ports.ALL),
+                            /* forMember= */ false);
+            if (!toNode.causes().isEmpty()) {
+                return predictAll(
                         source,
                         service,
                         "the agent of " + name + " does not answer",
-                        response.path());
+                        PathInspection.unasked(toNode));
+            }
+            response =
+                    ports.client()
+                            .request(node, request, REMOTE_TIMEOUT); // the agent was only busy
+        }
+        if (response == null) {
+            throw RefusedException.of(
+                    "the agent of " + name + " runs, but its report has not arrived",
+                    "try again, or run the command on that node");
+        }
+        WhyRefusal refusal = response.refusal();
+        if (refusal != null) {
+            String code =
+                    PreviousRelease.isUnknownName(refusal)
+                            ? TargetResolver.UNKNOWN_NAME
+                            : Diagnosis.NO_CODE;
+            throw Diagnosis.of(code, refusal.verdict()).refusal();
+        }
+        // Without a node, a problem and its commands would appear to come from this agent.
+        return WhyReport.of(Objects.requireNonNull(response.result())).foundBy(name);
     }
 
     /// For a source whose node does not answer. Rules and ports are checked from here.

@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Ports;
 import warren.agent.names.Names;
-import warren.agent.problem.Refusal;
 import warren.control.RefusedException;
 import warren.control.text.NameText;
 
@@ -25,7 +24,7 @@ record Service(String name, Ports ports) {
         Matcher url = URL.matcher(wanted);
         if (url.lookingAt() && targets.find(wanted).isEmpty()) {
             // The URL is not repeated, because it may contain a password.
-            throw Refusal.of(
+            throw RefusedException.of(
                     "the destination must be a name or an address, not a URL",
                     "write " + withoutUrl(url));
         }
@@ -48,7 +47,7 @@ record Service(String name, Ports ports) {
     }
 
     private static RefusedException invalidPort(String wanted) {
-        return Refusal.of(
+        return RefusedException.of(
                 "invalid port in " + wanted,
                 "write NAME:PORT or NAME:PORT/udp, with one number from 1 to 65535");
     }

@@ -20,7 +20,6 @@ import warren.agent.member.MembersView;
 import warren.agent.member.NodeLookup;
 import warren.agent.names.NameView;
 import warren.agent.names.Names;
-import warren.agent.problem.Refusal;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
@@ -28,7 +27,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.Eviction;
 import warren.control.RefusedException;
-import warren.control.api.RefusalDetail;
+import warren.control.api.Diagnosis;
 import warren.control.text.NameList;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
@@ -38,6 +37,13 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
     /// The length of an IPv6 address with an embedded IPv4 address. Members may send text of any
     /// length.
     private static final int LONGEST_ADDRESS = 45;
+
+    /// The code of a refusal whose reason is that a name leads nowhere.
+    static final String UNKNOWN_NAME = "unknown-name";
+
+    static boolean isUnknownName(RefusedException refused) {
+        return refused.problem().code().equals(UNKNOWN_NAME);
+    }
 
     /// The only node, container or device with a name or an address.
     ///
@@ -49,7 +55,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         }
         if (found.size() > 1) {
             var all = found.stream().map(it -> it.address() + " on " + it.nodeName()).toList();
-            throw Refusal.of(
+            throw RefusedException.of(
                     found.size() + " containers are called " + wanted + ": " + NameList.of(all, 5),
                     "specify one by its address");
         }
@@ -242,8 +248,8 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         return null;
     }
 
-    static RefusalDetail loopback(String wanted, String source) {
-        return RefusalDetail.of(
+    static Diagnosis loopback(String wanted, String source) {
+        return Diagnosis.of(
                         wanted
                                 + " is "
                                 + source
@@ -259,12 +265,13 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
                         .filter(peer -> !now.carriesTraffic(peer.id()))
                         .map(peer -> peer.record().name())
                         .toList();
-        return Refusal.of(
-                "no node or running container named " + wanted,
-                unreachable.isEmpty()
-                        ? "see `warren peers` and `warren containers`, which also lists devices until they expire"
-                        : "this node may lack the names of containers on %s, which it does not reach; see `warren status`"
-                                .formatted(NameList.of(unreachable, 3)));
+        return Diagnosis.of(UNKNOWN_NAME, "no node or running container named " + wanted)
+                .fix(
+                        unreachable.isEmpty()
+                                ? "see `warren peers` and `warren containers`, which also lists devices until they expire"
+                                : "this node may lack the names of containers on %s, which it does not reach; see `warren status`"
+                                        .formatted(NameList.of(unreachable, 3)))
+                .refusal();
     }
 
     /// An underlay address only names its node, because nothing outside the overlay is tried.
@@ -295,10 +302,10 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         NetworkMap now = map.get();
         NodeId owner = now.owner(address);
         if (owner == null && address.toInetAddress().isLoopbackAddress()) {
-            throw loopback(address.toString(), "the source").exception();
+            throw loopback(address.toString(), "the source").refusal();
         }
         if (StableRules.RANGE.contains(address)) {
-            throw Refusal.of(
+            throw RefusedException.of(
                     address
                             + " is a stable address, which stands for a service inside one container",
                     "use its name, "
@@ -308,7 +315,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         if (owner == null) {
             boolean inside =
                     NodeAddress.inside(now.cluster()).stream().anyMatch(it -> it.contains(address));
-            throw Refusal.of(
+            throw RefusedException.of(
                     inside
                             ? "no node owns " + address + ", so no container has it"
                             : address + " is neither an overlay address nor a node address",

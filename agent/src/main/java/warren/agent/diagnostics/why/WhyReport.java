@@ -7,15 +7,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import warren.agent.problem.ProblemCode;
-import warren.control.Explanation;
 import warren.control.Step;
+import warren.control.WhyResult;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
-import warren.control.api.WhyDetail;
 
 /// The results for any number of connections, which add up to the answer of `warren why`. Pure.
 ///
-/// @param notes see [WhyDetail#notes]
+/// @param notes see [WhyResult#notes]
 /// @param causes the problems that explain the failures
 /// @param others the other problems on the path
 /// @param unrelated the remaining problems of the source's node
@@ -30,7 +29,7 @@ record WhyReport(
     /// Keeps a response within one datagram. Each failed replica still has its own attempt.
     private static final int MAX_PROBLEMS = 12;
 
-    static WhyReport of(WhyDetail detail) {
+    static WhyReport of(WhyResult detail) {
         return new WhyReport(
                 detail.attempts(),
                 detail.evidence(),
@@ -38,7 +37,7 @@ record WhyReport(
                 detail.causeList(),
                 detail.others(),
                 detail.unrelated(),
-                detail.explanation().steps());
+                detail.steps());
     }
 
     /// A failure that does not belong to a single attempt.
@@ -129,7 +128,7 @@ record WhyReport(
 
     /// @param from the source as the user has named it
     /// @param to likewise the destination, with its port
-    WhyDetail finish(String from, String to) {
+    WhyResult finish(String from, String to) {
         List<Diagnosis> related = union(causes, others);
         List<Diagnosis> all = union(related, unrelated);
         boolean good = isGood();
@@ -137,21 +136,15 @@ record WhyReport(
                 attempts.stream()
                         .anyMatch(it -> it.predicted() && it.outcome() != Attempt.Outcome.UNKNOWN);
         String headline = (predicted ? "prediction: " : "") + headline(from, to, good);
-        String verdict =
-                causes.isEmpty()
-                        ? headline
-                                + (evidence.isEmpty()
-                                        ? ""
-                                        : " (" + String.join("; ", evidence) + ")")
-                        : headline + ": " + causes.getFirst().line();
-        return new WhyDetail(
-                new Explanation(good, verdict, steps, Diagnosis.findings(all)),
+        return new WhyResult(
+                good,
+                steps,
                 headline,
                 evidence,
                 notes,
                 attempts,
                 all,
-                Math.min(causes.size(), all.size()),
+                causes.size(),
                 related.size());
     }
 

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.diagnostics.remote.Steps;
 import warren.agent.problem.CheckResult;
 import warren.control.Step;
 import warren.net.WebSocketUrl;
@@ -49,7 +48,7 @@ final class ReachabilityChecksTest {
                         WebSocketUrl.parse("wss://a.example"),
                         new DialException(kind, "failed"),
                         Duration.ZERO);
-        Step step = Steps.of("a", List.of(result)).getFirst();
+        Step step = CheckResult.steps("a", List.of(result)).getFirst();
         assertEquals(expected, step.state());
         assertTrue(step.text().contains(remedy), step.text());
     }
@@ -60,7 +59,7 @@ final class ReachabilityChecksTest {
         var failure = new DialException(Kind.TLS, "TLS failed");
         CheckResult result =
                 EntryPointCheck.failed(WebSocketUrl.parse("wss://a.example"), failure, elapsed);
-        String text = Steps.of("a", List.of(result)).getFirst().text();
+        String text = CheckResult.steps("a", List.of(result)).getFirst().text();
         assertEquals(expected, text.contains("overloaded"), text);
     }
 }

@@ -25,10 +25,11 @@ import warren.net.IpAddress;
 
 /// The limits on concurrent requests, on a host whose threads run only when the test runs them.
 class DiagnosticTransportTest {
-    private static final byte[] WHY = MemberQuestion.about(MemberQuestion.Ask.WHY, "", "b").json();
+    private static final byte[] WHY =
+            new MemberQuestion(MemberQuestion.Ask.WHY, "", "b", null).json();
 
     private static final byte[] ACCESS =
-            MemberQuestion.about(MemberQuestion.Ask.ACCESS, "", "b").json();
+            new MemberQuestion(MemberQuestion.Ask.ACCESS, "", "b", null).json();
 
     /// The echo request as earlier releases send it.
     private static final byte[] RELEASED_ECHO =
@@ -76,7 +77,7 @@ class DiagnosticTransportTest {
         for (int i = 0; i < 40; i++) {
             request(i % 10, WHY);
         }
-        long side = request(0, MemberQuestion.about(MemberQuestion.Ask.SIDE, "", null).json());
+        long side = request(0, new MemberQuestion(MemberQuestion.Ask.SIDE, "", null, null).json());
         threads.getLast().run();
 
         assertEquals(List.of(side), answered);
@@ -103,7 +104,7 @@ class DiagnosticTransportTest {
     @Test
     void slowInspectionsDoNotDelayAQuestionAboutAPort() {
         for (int i = 0; i < 40; i++) {
-            request(0, MemberQuestion.about(MemberQuestion.Ask.SIDE, "", null).json());
+            request(0, new MemberQuestion(MemberQuestion.Ask.SIDE, "", null, null).json());
         }
         long access = request(0, ACCESS);
         threads.getLast().run();

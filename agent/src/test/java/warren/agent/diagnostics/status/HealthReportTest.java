@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.diagnostics.remote.Steps;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.TestNodes;
@@ -29,9 +28,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.PathSide;
 import warren.control.PeerCount;
-import warren.control.Step;
 import warren.control.api.Diagnosis;
-import warren.control.api.SideDetail;
 import warren.paths.Contact;
 
 class HealthReportTest {
@@ -87,7 +84,7 @@ class HealthReportTest {
                 words(facts).anyMatch(RELAY_SILENT::equals) ? List.of("hub") : List.of(),
                 List.of("hub"),
                 successor,
-                remote == null ? null : Steps.decode(new SideDetail(remote, List.of())));
+                remote);
     }
 
     private static List<Diagnosis> assess(String local, int connected, List<PeerEvidence> silent) {
@@ -153,8 +150,7 @@ class HealthReportTest {
         PathSide side =
                 remote == null
                         ? null
-                        : new PathSide(
-                                "n1", 0, null, List.of(), Diagnosis.findings(findings(remote)));
+                        : new PathSide("n1", 0, null, List.of(), findings(remote), false);
         List<Diagnosis> found =
                 assess(
                         local,
@@ -237,19 +233,6 @@ class HealthReportTest {
                 before.after(Map.of(peer.id(), NOW.plusSeconds(9))).silent());
     }
 
-    @Test
-    void readsTheStepsOfAnOlderAgent() {
-        PathSide side =
-                new PathSide(
-                        "other name",
-                        0,
-                        null,
-                        List.of(Step.bad("x", "firewall", "drops; allow it")));
-        assertEquals(
-                List.of(ProblemCode.FIREWALL_DROPS_TUNNEL.of("drops", "allow it").on("n1")),
-                assess(null, 1, List.of(evidence(member(1, MemberState.ALIVE), 9, null, side))));
-    }
-
     @ParameterizedTest
     @CsvSource({
         "1, 90, 1, 1, true",
@@ -310,7 +293,7 @@ class HealthReportTest {
 
     @Test
     void aRelayThatIsDownIsNamedAlthoughOthersReachThePeer() {
-        PathSide side = new PathSide("n1", 0, null, List.of(), List.of());
+        PathSide side = new PathSide("n1", 0, null, List.of(), List.of(), false);
         var peer = evidence(member(1, MemberState.ALIVE), 90, "BOTH_BEHIND_NAT RELAY_SILENT", side);
         Diagnosis found = assess(null, 1, List.of(peer)).getFirst();
         assertEquals("no-relay", found.code());

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import warren.agent.diagnostics.remote.PathEnd;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
 import warren.agent.member.MembersView;
 import warren.agent.store.TestNodes;
@@ -20,6 +19,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.PathSide;
 import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.paths.TunnelHealth;
@@ -108,7 +108,14 @@ public final class StatusSamples {
     static Diagnosis cause(String facts, List<Diagnosis> local) {
         Set<String> words = Set.of(facts.split(" "));
         Member peer = peer(words.contains("left") ? MemberState.LEFT : MemberState.DEAD);
-        var remote = new PathEnd("host-b", 0, words.contains("hears") ? 1L : 90L, List.of());
+        var remote =
+                new PathSide(
+                        "host-b",
+                        0,
+                        words.contains("hears") ? 1L : 90L,
+                        List.of(),
+                        List.of(),
+                        false);
         var evidence =
                 new PeerEvidence(
                         new SilentPeer(peer, NOW.minusSeconds(90)),

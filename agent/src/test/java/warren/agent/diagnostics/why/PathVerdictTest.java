@@ -19,8 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.container.Ports;
 import warren.agent.container.Readiness;
-import warren.agent.diagnostics.remote.PathEnd;
-import warren.agent.diagnostics.remote.Steps;
 import warren.agent.diagnostics.status.HealthReport;
 import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.PeerEvidence;
@@ -35,18 +33,19 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.control.Explanation;
 import warren.control.Finding;
+import warren.control.PathSide;
 import warren.control.PeerCount;
 import warren.control.Step;
+import warren.control.WhyResult;
 import warren.control.api.Diagnosis;
 import warren.control.api.PathInfo;
-import warren.control.api.WhyDetail;
 import warren.net.IpAddress;
 
 /// Why a container on a connected node does not answer. `HealthReportTest` covers silent nodes.
 class PathVerdictTest {
     private static final String TARGET = "10.100.0.3";
 
-    private static PathEnd side(
+    private static PathSide side(
             String name, long clock, ProblemCode problem, String link, String container) {
         PathEndFacts checks =
                 new PathEndFacts(
@@ -68,11 +67,18 @@ class PathVerdictTest {
                                                                 : Readiness.READY))
                                 .toList(),
                         List.of());
-        return Steps.decode(Steps.encode(new PathEnd(name, clock, 1L, checks.checks(name))));
+        List<CheckResult> results = checks.checks(name);
+        return new PathSide(
+                name,
+                clock,
+                1L,
+                CheckResult.steps(name, results),
+                CheckResult.findingsOf(results),
+                checks.anyResponds());
     }
 
     private static Explanation explain(
-            PathEnd own, PathEnd remote, String kind, boolean large, boolean answers) {
+            PathSide own, PathSide remote, String kind, boolean large, boolean answers) {
         NodeRecord record = TestNodes.node("b", 2).own();
         Member b =
                 new Member(
@@ -118,8 +124,7 @@ class PathVerdictTest {
                         route,
                         null)
                 .report("a", null)
-                .finish("a", "web")
-                .explanation();
+                .finish("a", "web");
     }
 
     @ParameterizedTest
@@ -173,8 +178,8 @@ class PathVerdictTest {
         assertEquals(List.of(), found.steps().stream().filter(Step::isBad).toList());
         assertEquals(
                 blamed,
-                ProblemCode.FIREWALL_FORCES_RELAY.isIn(
-                        found.findings().stream().map(Diagnosis::of).toList()));
+                found.findings().stream()
+                        .anyMatch(it -> it.code().equals("firewall-forces-relay")));
         assertEquals(
                 blamed,
                 found.findings().stream()
@@ -186,7 +191,7 @@ class PathVerdictTest {
     @EnumSource(names = {"FIREWALL_DROPS_DNS", "FIREWALL_DROPS_TUNNEL", "VXLAN_BLOCKED"})
     void aDroppingFirewallIsNotReportedHealthy(ProblemCode drops) {
         assertFalse(
-                side("a", 0, drops, "wg0", null).checks().toString().contains(HostChecks.NO_DROPS));
+                side("a", 0, drops, "wg0", null).steps().toString().contains(HostChecks.NO_DROPS));
     }
 
     @ParameterizedTest
@@ -270,9 +275,9 @@ class PathVerdictTest {
                             null,
                             null);
 
-            WhyDetail why = verdict.report("a", null).finish("a", "web:80");
+            WhyResult why = verdict.report("a", null).finish("a", "web:80");
 
-            boolean good = why.explanation().good();
+            boolean good = why.good();
             assertEquals(good, why.causeList().isEmpty(), verdict::toString);
             if (kind == Reply.Kind.NOT_TRIED) {
                 assertTrue(why.headline().matches("prediction: .*|cannot test .*"), why::headline);

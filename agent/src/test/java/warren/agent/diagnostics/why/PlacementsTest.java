@@ -19,10 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.container.Ports;
 import warren.agent.diagnostics.why.NetworkAdvice.End;
 import warren.agent.diagnostics.why.NetworkAdvice.Kind;
-import warren.agent.problem.Refusal;
 import warren.control.Message;
+import warren.control.api.Diagnosis;
 import warren.control.api.Placement;
-import warren.control.api.RefusalDetail;
 import warren.control.api.Remedy;
 
 public class PlacementsTest {
@@ -30,7 +29,7 @@ public class PlacementsTest {
     public record Older(Placement.Kind kind, @Nullable String owner) implements Message {}
 
     /// The refusal for a container on b, whose client `web` is alone on a network.
-    private static RefusalDetail unusable(String wanted, Placement placement, String network) {
+    private static Diagnosis unusable(String wanted, Placement placement, String network) {
         return Placements.unusable(
                 wanted, placement.withExternal(true), "b", false, forClientOn(network));
     }
@@ -147,19 +146,5 @@ public class PlacementsTest {
         assertEquals(
                 List.of(nodes.split(" ")),
                 Placements.ranked(replies, "db").stream().map(Map.Entry::getKey).toList());
-    }
-
-    @Test
-    void replacesOnlyTheRefusalOfAnUnknownName() {
-        var stopped = RefusalDetail.of("db is stopped on b");
-        var found = new Placements.Found(List.of(), List.of(stopped));
-        String error = "no node or running container named db";
-        var unknown = Refusal.of(error, "a hint");
-        var remote = Refusal.of(Refusal.of(error, "another hint").problem().line(), null);
-        var limited = Refusal.of("b has tried too many connections", "wait a few seconds");
-
-        assertEquals(stopped.problem(), found.explainIfUnknown(unknown, unknown).problem());
-        assertEquals(stopped.problem(), found.explainIfUnknown(remote, unknown).problem());
-        assertEquals(limited, found.explainIfUnknown(limited, unknown));
     }
 }

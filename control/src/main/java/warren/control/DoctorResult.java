@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.control;
+
+import java.util.List;
+import warren.control.api.Diagnosis;
+import warren.control.json.Derived;
+import warren.control.text.Printable;
+
+/// The response to `warren doctor`.
+public record DoctorResult(
+        boolean good, String verdict, List<Step> steps, List<Diagnosis> diagnoses)
+        implements Explanation {
+    public DoctorResult {
+        verdict = Printable.of(verdict);
+        steps = Step.truncated(steps);
+        diagnoses = Step.truncated(diagnoses);
+    }
+
+    @Derived(3)
+    @Override
+    public List<Finding> findings() {
+        return Diagnosis.findings(diagnoses);
+    }
+}
