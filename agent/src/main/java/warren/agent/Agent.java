@@ -14,13 +14,14 @@ import java.util.concurrent.TimeUnit;
 import warren.agent.api.HttpApi;
 import warren.agent.api.JsonServer;
 import warren.agent.config.AgentConfig;
-import warren.agent.config.TunnelKind;
 import warren.agent.docker.ActivatedSocket;
 import warren.agent.host.LinuxHost;
 import warren.agent.kernel.Ipv6;
 import warren.agent.node.Daemon;
 import warren.agent.node.Teardown;
 import warren.agent.port.PortTable;
+import warren.agent.setting.Settings;
+import warren.agent.setting.Settings.TunnelKind;
 import warren.agent.store.AgentLock;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
@@ -174,14 +175,14 @@ public final class Agent {
                         config.tunnelDirectory(),
                         config.runDirectory().resolve("tunnel.log"));
         KernelTunnel kernel = KernelTunnel.open(config.interfaceName());
-        if (config.tunnel() == TunnelKind.USERSPACE) {
+        if (config.get(Settings.TUNNEL) == TunnelKind.USERSPACE) {
             return new MigratingTunnel(userspace, kernel);
         }
         try {
             kernel.checkSupport();
             return new MigratingTunnel(kernel, userspace);
         } catch (IOException e) {
-            if (config.tunnel() == TunnelKind.KERNEL) {
+            if (config.get(Settings.TUNNEL) == TunnelKind.KERNEL) {
                 throw new IOException(
                         AgentConfig.FILE
                                 + " says `tunnel = kernel`, and this kernel has no WireGuard: "

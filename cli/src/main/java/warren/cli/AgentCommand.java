@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import warren.agent.Agent;
 import warren.agent.config.AgentConfig;
+import warren.agent.setting.Settings;
 
 /// `warren agent` runs this node's daemon in the foreground, and `warren teardown` cleans up after
 /// it. No other command loads the agent's classes.
@@ -45,9 +46,11 @@ final class AgentCommand {
         AgentConfig config = AgentConfig.load(AgentConfig.FILE);
         String link = arguments.value(INTERFACE);
         if (link != null) {
-            config = config.withInterface(link);
+            config = config.with(Settings.INTERFACE, link);
         }
-        config = config.withTunnelPort(arguments.has(PORT) ? port : config.tunnelPort());
+        if (arguments.has(PORT)) {
+            config = config.with(Settings.PORT, port);
+        }
         try {
             Agent.run(config, arguments.has(VERBOSE));
             return Exit.DONE;

@@ -47,7 +47,7 @@ final class Clients {
             DatagramStream stream,
             Watchdog watchdog,
             UUID token,
-            Settings settings,
+            ProcessSettings settings,
             Runnable onAuthenticated)
             throws IOException {
         Client client = new Client(token, stream);

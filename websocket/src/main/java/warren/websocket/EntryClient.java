@@ -17,9 +17,9 @@ import warren.net.port.Loopback;
 /// Keeps a connection to one entry point until its thread is interrupted. New settings apply to the
 /// next connection.
 ///
-/// @param number see [Settings#entries]
+/// @param number see [ProcessSettings#entries]
 record EntryClient(
-        long number, Supplier<Settings> settings, LoopbackPort port, DialFailures failures)
+        long number, Supplier<ProcessSettings> settings, LoopbackPort port, DialFailures failures)
         implements Runnable {
     private static final Logger LOG = System.getLogger(EntryClient.class.getName());
 
@@ -32,7 +32,7 @@ record EntryClient(
         int choice = 0;
         try {
             while (true) {
-                Settings now = settings.get();
+                ProcessSettings now = settings.get();
                 List<WebSocketUrl> urls = now.entries().getOrDefault(number, List.of());
                 long startNanos = System.nanoTime();
                 if (!urls.isEmpty() && !serve(urls.get(choice % urls.size()), now)) {
@@ -52,7 +52,7 @@ record EntryClient(
     }
 
     /// Returns whether the connection was opened.
-    private boolean serve(WebSocketUrl url, Settings now) {
+    private boolean serve(WebSocketUrl url, ProcessSettings now) {
         boolean opened = false;
         try {
             Dialer.Dialed dialed = new Dialer(now.proxies()).dial(url);

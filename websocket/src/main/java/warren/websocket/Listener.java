@@ -38,9 +38,10 @@ final class Listener implements Closeable {
     private static final int BACKLOG = 512;
     private static final int TLS_HANDSHAKE = 0x16;
 
-    private record Current(Settings settings, Settings.Server server, SSLSocketFactory tls) {
-        static Current of(Settings settings) throws IOException {
-            Settings.Server server = Objects.requireNonNull(settings.server());
+    private record Current(
+            ProcessSettings settings, ProcessSettings.Server server, SSLSocketFactory tls) {
+        static Current of(ProcessSettings settings) throws IOException {
+            ProcessSettings.Server server = Objects.requireNonNull(settings.server());
             return new Current(
                     settings, server, ServerCertificate.parse(server.pem()).socketFactory());
         }
@@ -58,7 +59,7 @@ final class Listener implements Closeable {
         this.clients = clients;
     }
 
-    static Listener bind(Settings settings, Clients clients) throws IOException {
+    static Listener bind(ProcessSettings settings, Clients clients) throws IOException {
         Current first = Current.of(settings);
         Endpoint address = first.server.address();
         var socket = new ThrottledSocket.Server();
@@ -81,7 +82,7 @@ final class Listener implements Closeable {
     }
 
     /// Applies to new connections, so a renewed certificate interrupts nothing.
-    void update(Settings settings) throws IOException {
+    void update(ProcessSettings settings) throws IOException {
         current = Current.of(settings);
     }
 

@@ -57,7 +57,7 @@ final class LoopbackPort implements Closeable {
     private final Map<Long, Target> targets = new TreeMap<>();
     private volatile Table table = new Table(targets);
     private volatile boolean stopped;
-    private volatile @Nullable Settings settings;
+    private volatile @Nullable ProcessSettings settings;
 
     private LoopbackPort(UdpPort port) throws ErrnoException {
         this.port = port;
@@ -78,13 +78,13 @@ final class LoopbackPort implements Closeable {
     }
 
     /// Applies to running streams too, because a restarted agent has new [ProbePorts].
-    void update(Settings next) {
+    void update(ProcessSettings next) {
         settings = next;
     }
 
     /// The local port for a datagram that has arrived on a route.
     int destinationPort(Route route, MemorySegment memory, int offset, int length) {
-        Settings now = settings;
+        ProcessSettings now = settings;
         return now != null && now.probes().isProbe(memory, offset, length)
                 ? now.probePort(route.port())
                 : route.port();
@@ -92,7 +92,7 @@ final class LoopbackPort implements Closeable {
 
     /// The port of the route to which a local datagram belongs.
     private int routePort(ReceiveBatch batch, int slot) {
-        Settings now = settings;
+        ProcessSettings now = settings;
         int source = batch.sourcePort(slot);
         return now != null
                         && now.probes()

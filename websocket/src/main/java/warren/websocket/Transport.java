@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The listener and the clients that the [Settings] ask for. One thread applies settings.
+/// The listener and the clients that the [ProcessSettings] ask for. One thread applies settings.
 final class Transport implements Closeable {
     private final LoopbackPort port;
     private final DialFailures failures;
     private final @Nullable Listener listener;
     private final Map<Long, Thread> clients = new HashMap<>();
-    private volatile Settings settings;
+    private volatile ProcessSettings settings;
 
     private Transport(
             LoopbackPort port,
             DialFailures failures,
             @Nullable Listener listener,
-            Settings settings) {
+            ProcessSettings settings) {
         this.port = port;
         this.failures = failures;
         this.listener = listener;
@@ -29,7 +29,7 @@ final class Transport implements Closeable {
 
     /// @param onBound runs when the ports are bound, before any connection is accepted or opened
     static Transport start(
-            Settings settings, LoopbackPort port, DialFailures failures, Runnable onBound)
+            ProcessSettings settings, LoopbackPort port, DialFailures failures, Runnable onBound)
             throws IOException {
         port.update(settings);
         Listener listener =
@@ -46,7 +46,7 @@ final class Transport implements Closeable {
     }
 
     /// @return false if a port has changed, which needs a new process
-    boolean apply(Settings next) throws IOException {
+    boolean apply(ProcessSettings next) throws IOException {
         if (!ports(next).equals(ports(settings))) {
             return false;
         }
@@ -59,8 +59,8 @@ final class Transport implements Closeable {
         return true;
     }
 
-    private static List<Object> ports(Settings settings) {
-        Settings.Server server = settings.server();
+    private static List<Object> ports(ProcessSettings settings) {
+        ProcessSettings.Server server = settings.server();
         return List.of(
                 settings.tunnelPort(),
                 settings.relayPort(),

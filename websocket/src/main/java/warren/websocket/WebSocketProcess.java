@@ -15,7 +15,8 @@ import warren.tunnel.ServiceProcess;
 import warren.tunnel.Standby;
 import warren.tunnel.files.SettingsWatch;
 
-/// The [ServiceProcess] behind `warren websocket`: follows its [Settings] until they are removed,
+/// The [ServiceProcess] behind `warren websocket`: follows its [ProcessSettings] until they are
+/// removed,
 /// or a signal arrives.
 public final class WebSocketProcess {
     private static final Logger LOG = System.getLogger(WebSocketProcess.class.getName());
@@ -38,7 +39,7 @@ public final class WebSocketProcess {
     /// traffic.
     private static void preloadTls(Path directory) {
         try {
-            Settings.Server server = Settings.load(directory).server();
+            ProcessSettings.Server server = ProcessSettings.load(directory).server();
             if (server != null) {
                 ServerCertificate.parse(server.pem()).socketFactory().createSocket().close();
             }
@@ -57,7 +58,7 @@ public final class WebSocketProcess {
 
     /// The sockets stay open until the process exits, because its other threads still use them.
     private static void serve(Path directory, Runnable ready) throws IOException {
-        SettingsWatch watch = SettingsWatch.open(directory, Settings.FILE);
+        SettingsWatch watch = SettingsWatch.open(directory, ProcessSettings.FILE);
         try (FileChannel lock =
                 FileChannel.open(
                         directory.resolve(LOCK),
@@ -96,7 +97,7 @@ public final class WebSocketProcess {
         }
     }
 
-    private static Settings settings(SettingsWatch watch) throws IOException {
-        return Settings.parse(watch.text(), watch.file());
+    private static ProcessSettings settings(SettingsWatch watch) throws IOException {
+        return ProcessSettings.parse(watch.text(), watch.file());
     }
 }

@@ -88,18 +88,18 @@ final class ListenerTest {
         return true;
     }
 
-    private Settings settings(boolean plain) {
+    private ProcessSettings settings(boolean plain) {
         return settings(plain, NO_PROBES);
     }
 
-    private Settings settings(boolean plain, ProbePorts probes) {
+    private ProcessSettings settings(boolean plain, ProbePorts probes) {
         var server =
-                new Settings.Server(
+                new ProcessSettings.Server(
                         Endpoint.of(IpAddress.of(LOCALHOST), url.port()),
                         agent.getLocalPort(),
                         plain,
                         PEM);
-        return new Settings(
+        return new ProcessSettings(
                 tunnel.getLocalPort(),
                 relay.getLocalPort(),
                 probes,
@@ -203,7 +203,7 @@ final class ListenerTest {
         try (LoopbackPort local = LoopbackPort.open(0);
                 DatagramSocket own = new DatagramSocket(0, LOCALHOST)) {
             var settings =
-                    new Settings(
+                    new ProcessSettings(
                             own.getLocalPort(),
                             0,
                             NO_PROBES,

@@ -23,12 +23,12 @@ final class SettingsTest {
     @Test
     void onlyRootReadsTheSecrets(@TempDir Path parent) throws IOException {
         Path directory = parent.resolve("websocket");
-        Settings settings =
-                new Settings(
+        ProcessSettings settings =
+                new ProcessSettings(
                         1,
                         2,
                         new ProbePorts(7, 8, 9),
-                        new Settings.Server(
+                        new ProcessSettings.Server(
                                 Endpoint.of(IpAddress.parse("::"), 443), 3, true, "hunter2\nkey\n"),
                         Map.of(
                                 -4L,
@@ -38,12 +38,12 @@ final class SettingsTest {
                         new ProxySettings("u:hunter2\\ é@p:1", "a, b"),
                         new UUID(5, 6));
         settings.save(directory);
-        assertEquals(settings, Settings.load(directory));
+        assertEquals(settings, ProcessSettings.load(directory));
         // The process must read the file as another user, so the directory keeps others out.
         assertEquals(
                 "rw-r--r--",
                 PosixFilePermissions.toString(
-                        Files.getPosixFilePermissions(directory.resolve(Settings.FILE))));
+                        Files.getPosixFilePermissions(directory.resolve(ProcessSettings.FILE))));
         assertEquals(
                 "rwx------",
                 PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));

@@ -83,16 +83,16 @@ final class WebSocketSamplesTest {
                 List.of(
                         WebSocketUrl.parse("wss://entry.example/warren"),
                         WebSocketUrl.parse("wss://[2001:db8::1]:8443#" + "ab".repeat(32)));
-        Settings settings =
-                new Settings(
+        ProcessSettings settings =
+                new ProcessSettings(
                         51820,
                         51822,
                         new ProbePorts(7, 8, 9),
-                        new Settings.Server(address, 51821, true, "certificate\nkey\n"),
+                        new ProcessSettings.Server(address, 51821, true, "certificate\nkey\n"),
                         Map.of(-7L, urls),
                         new ProxySettings("http://user:password@proxy.example:3128", "10.0.0.0/8"),
                         new UUID(3, 4));
-        assertEquals(settings, Settings.load(SAMPLES.resolve(release)));
+        assertEquals(settings, ProcessSettings.load(SAMPLES.resolve(release)));
     }
 
     private ByteBuffer sample(String name) throws IOException {

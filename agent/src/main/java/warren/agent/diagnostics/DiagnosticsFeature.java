@@ -38,6 +38,7 @@ import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.names.Names;
 import warren.agent.peer.PathLoop;
+import warren.agent.setting.Settings;
 import warren.agent.websocket.EntryDialing;
 import warren.cluster.node.NodeId;
 import warren.control.DoctorResult;
@@ -76,7 +77,7 @@ public final class DiagnosticsFeature implements Feature {
         GossipLoop gossip = core.gossip();
         this.map = core.map();
         this.report = report;
-        boolean perPeer = core.config().services().metricsPerPeer();
+        boolean perPeer = core.config().get(Settings.METRICS_PER_PEER);
         this.metrics =
                 new NodeMetrics(core, report, perPeer, new PathTraffic(), fastPath::vxlanBytes);
         var transport = new DiagnosticTransport(host, core.socket(), this::handle);

@@ -35,7 +35,7 @@ public final class DiscoveryFeature implements Feature, AutoCloseable {
 
     public DiscoveryFeature(NodeCore core) {
         this.core = core;
-        List<String> networks = core.config().services().get(Settings.DISCOVERY);
+        List<String> networks = core.config().get(Settings.DISCOVERY);
         this.loop = networks.isEmpty() ? null : new DiscoveryLoop(core, networks, own);
         core.socket().subscribe(this::receive);
     }

@@ -86,7 +86,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
     public DockerEngine(NodeCore core, Attachments attachments, OwnDescriptions descriptions)
             throws IOException {
         this.descriptions = descriptions;
-        this.served = core.config().services().get(Settings.DISCOVERY);
+        this.served = core.config().get(Settings.DISCOVERY);
         this.gossip = core.gossip();
         this.host = core.host();
         this.files = core.files();
@@ -94,7 +94,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
                 new KeptRules(files.directory(), RuntimeBackup.in(core.config().runDirectory()));
         this.cluster = core.cluster();
         this.attachments = attachments;
-        Path apiSocket = core.config().services().dockerSocket();
+        Path apiSocket = core.config().get(Settings.DOCKER_SOCKET).orElse(null);
         this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
         this.networks = new DockerNetworks(docker, cluster, core.gossip().networks());
         LeaseMatcher leases = new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT);

@@ -10,6 +10,7 @@ import warren.agent.join.Rejoiner;
 import warren.agent.kernel.Kernel;
 import warren.agent.map.LiveMap;
 import warren.agent.member.GossipLoop;
+import warren.agent.setting.Settings;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.store.SettingsFile;
@@ -43,8 +44,8 @@ public record NodeCore(
 
     public HostPorts hostPorts() {
         return new HostPorts(
-                config.served(),
-                config.services().servedToNodes(),
+                config.get(Settings.SERVE),
+                config.get(Settings.SERVE_NODES),
                 config.tunnelPort(),
                 config.joinPort());
     }

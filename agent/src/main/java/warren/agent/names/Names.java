@@ -31,6 +31,7 @@ import warren.agent.map.NetworkMap;
 import warren.agent.member.GossipLoop;
 import warren.agent.metrics.Metric;
 import warren.agent.problem.CheckResult;
+import warren.agent.setting.Settings;
 import warren.agent.stable.StableAddresses;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
@@ -83,7 +84,7 @@ public final class Names implements AutoCloseable, Feature {
         this.map = core.map();
         this.table = new NameTable(map.get());
         this.gossip = core.gossip();
-        Zone zone = new Zone(core.cluster(), core.config().services().dnsIpv6(), new Random());
+        Zone zone = new Zone(core.cluster(), core.config().get(Settings.DNS_IPV6), new Random());
         var resolver = new Resolver(zone, directory, Resolver.MAX_DELAY);
         this.stable =
                 new StableAddresses(

@@ -27,6 +27,7 @@ import warren.agent.metrics.MetricsListener;
 import warren.agent.metrics.Scrape;
 import warren.agent.migration.Migration;
 import warren.agent.problem.ProblemCode;
+import warren.agent.setting.Settings;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.tunnel.Tunnel;
@@ -96,7 +97,8 @@ public final class Daemon implements AgentApi, AutoCloseable {
         this.requests = new MembershipRequests(new WaitingJoins(config.runDirectory()));
         this.tunnel = host.tunnel();
         this.resources = new HostResources(host, config, files);
-        this.metricsListener = new MetricsListener(config.services().metrics(), this::metrics);
+        this.metricsListener =
+                new MetricsListener(config.get(Settings.METRICS).orElse(null), this::metrics);
         this.stateLoop = host.loop("state", this::checkState);
         new MembershipRoutes(this).addTo(routes);
         routes.add(Routes.VERSION, _ -> BuildInfo.current());

@@ -40,6 +40,7 @@ import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.RecordPublisher;
 import warren.agent.reconcile.TrustedSubnets;
 import warren.agent.reconcile.TunnelStep;
+import warren.agent.setting.Settings;
 import warren.agent.store.RuntimeBackup;
 import warren.agent.store.StateDirectory;
 import warren.agent.tunnel.KeyOwners;
@@ -97,13 +98,13 @@ final class DataPlane implements Feature {
                         host,
                         core.cluster().id(),
                         config.runDirectory().resolve("relay"),
-                        config.relayMbit(),
+                        config.get(Settings.RELAY),
                         core.socket(),
                         webSockets,
                         notices,
                         new SignsOfLife(gossip::probeAnswered, gossip::tunnelReceived),
                         this::wake);
-        Duration period = config.services().keyRotation().orElse(null);
+        Duration period = config.get(Settings.KEY_ROTATION).orElse(null);
         keyRotation = new KeyRotation(host, core.files(), gossip, notices::hasConfirmed, period);
 
         var gate = new AdmissionGate(host, map, core.socket(), access::inForce);
@@ -112,10 +113,13 @@ final class DataPlane implements Feature {
 
         trusted =
                 new TrustedSubnets(
-                        config.trusted(), core.cluster().network().prefix(), core.settings());
+                        config.get(Settings.TRUST),
+                        core.cluster().network().prefix(),
+                        core.settings());
         var containerStep = new ContainerStep(containers, map, names);
         fastPath =
-                new FastPathStep(host, core.kernel(), core.cluster(), config.services().fastPath());
+                new FastPathStep(
+                        host, core.kernel(), core.cluster(), config.get(Settings.FAST_PATH));
         gateway = new GatewayStep(core, containers);
         publisher = new RecordPublisher(core, trusted, containers);
         networks = new NetworkStep(core);
@@ -146,7 +150,7 @@ final class DataPlane implements Feature {
                         device,
                         this::ports,
                         core.hostPorts(),
-                        config.services().devicePort());
+                        config.get(Settings.DEVICE_PORT));
         var keys = new TunnelKeys(core.saved().identity(), () -> core.gossip().keyring().secrets());
         var tunnel =
                 new TunnelStep(
@@ -178,7 +182,7 @@ final class DataPlane implements Feature {
         registry.addFindings(Check.PATHS, () -> PathFaults.closedRelayPorts(map.get()));
         registry.addFindings(Check.PATHS, () -> PathFaults.departedRelays(map.get()));
         webSockets.register(registry);
-        if (core.config().services().forcesWebSocket()) {
+        if (core.config().get(Settings.TRANSPORT) == Settings.Transport.WEBSOCKET) {
             registry.addFinding(Check.PATHS, () -> PathFaults.missingEntryPoint(map.get()));
         }
         registry.addFindings(
@@ -202,7 +206,9 @@ final class DataPlane implements Feature {
 
     private NftRuleset.Ports ports() {
         NftRuleset.Ports ports = paths.ports(core.config().tunnelPort());
-        return core.config().services().forcesWebSocket() ? ports.onlyWebSocket() : ports;
+        return core.config().get(Settings.TRANSPORT) == Settings.Transport.WEBSOCKET
+                ? ports.onlyWebSocket()
+                : ports;
     }
 
     private void wake() {

@@ -9,7 +9,6 @@ import warren.agent.access.AccessFeature;
 import warren.agent.attach.Attachments;
 import warren.agent.cni.CniEngine;
 import warren.agent.config.AgentConfig;
-import warren.agent.config.ServiceSettings;
 import warren.agent.container.Attacher;
 import warren.agent.device.gateway.DeviceFeature;
 import warren.agent.diagnostics.DiagnosticsFeature;
@@ -35,6 +34,7 @@ import warren.agent.member.GossipLoop;
 import warren.agent.member.MemberListener;
 import warren.agent.member.SecretRotator;
 import warren.agent.reconcile.Reconciler;
+import warren.agent.setting.Settings;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.store.SettingsFile;
@@ -78,7 +78,7 @@ final class NodeComponents {
             throws IOException {
         this.attacher = attacher;
         ClusterDescriptor cluster = node.cluster();
-        ServiceSettings services = config.services();
+
         gossip = new GossipLoop(host, node, files, Gossip.PORT, new Listener());
         core =
                 new NodeCore(
@@ -111,8 +111,9 @@ final class NodeComponents {
                         files,
                         gossip,
                         id -> core.map().get().presence(id) == Presence.AGENTLESS,
-                        services.secretRotation().orElse(null));
-        BooleanSupplier overlap = () -> services.allowOverlap() || files.isOverlapAllowed();
+                        config.get(Settings.SECRET_ROTATION).orElse(null));
+        BooleanSupplier overlap =
+                () -> config.get(Settings.ALLOW_OVERLAP) || files.isOverlapAllowed();
         repeatedJoin = new RepeatedJoin(core, reconciler, new SameSettings(core, overlap));
         joins = new JoinFeature(core, dataPlane.publisher, new Listener(), repeatedJoin);
         routes = new RouteHealth(host, cluster, overlap);

@@ -22,6 +22,7 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.key.KeyRotation;
 import warren.agent.map.EndpointInput;
 import warren.agent.map.LocalEndpoints;
+import warren.agent.setting.Settings;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.NodeSettings;
 import warren.agent.store.SavedNode;
@@ -84,7 +85,7 @@ final class NodeMaker {
         this.host = host;
         this.files = files;
         this.snapshot = kernel.everything();
-        boolean allowOverlap = config.services().allowOverlap();
+        boolean allowOverlap = config.get(Settings.ALLOW_OVERLAP);
         this.ranges = new RangeCheck(snapshot, host.connections(), host.dnsServers(), allowOverlap);
     }
 
@@ -369,7 +370,8 @@ final class NodeMaker {
         } catch (IllegalArgumentException e) {
             throw RefusedException.of(String.valueOf(e.getMessage()), "choose it with --name");
         }
-        List<IpPrefix> trusted = config.trusted().stream().limit(NodeContent.MAX_TRUSTED).toList();
+        List<IpPrefix> trusted =
+                config.get(Settings.TRUST).stream().limit(NodeContent.MAX_TRUSTED).toList();
         int excess = RecordBudget.excess(content.withTrusted(trusted));
         if (excess > 0) {
             throw RefusedException.of(

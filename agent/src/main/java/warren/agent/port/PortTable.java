@@ -47,19 +47,10 @@ public final class PortTable {
     private final List<Entry> entries = new ArrayList<>();
     private final Entry devices;
 
-    /// @param config with the options of `warren agent` applied
     public PortTable(AgentConfig config) {
-        this(
-                SettingValues.DEFAULTS
-                        .withValue(Settings.PORT, config.tunnelPort())
-                        .withValue(Settings.JOIN_PORT, config.joinPort())
-                        .withValue(Settings.RELAY, config.relayMbit())
-                        .withValue(Settings.DEVICE_PORT, config.services().devicePort())
-                        .withValue(Settings.WEBSOCKET, config.services().get(Settings.WEBSOCKET))
-                        .withValue(Settings.METRICS, config.services().get(Settings.METRICS)));
+        this(config.values());
     }
 
-    @SuppressWarnings("exports") // only the agent is meant to call it
     public PortTable(SettingValues values) {
         entries.add(new Entry("gossip", UDP, Gossip.PORT, null, false));
         entries.add(new Entry("diagnostics", UDP, AgentSocket.PORT, null, false));

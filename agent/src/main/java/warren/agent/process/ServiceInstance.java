@@ -13,7 +13,7 @@ import warren.control.api.Diagnosis;
 import warren.tunnel.ServiceProcess;
 import warren.tunnel.confine.Role;
 import warren.tunnel.files.ServiceFiles;
-import warren.websocket.Settings;
+import warren.websocket.ProcessSettings;
 import warren.websocket.WebSocketProcess;
 
 /// Finds a running [ServiceProcess], and starts or replaces it for its [ServiceSupervisor].
@@ -52,7 +52,7 @@ public final class ServiceInstance {
 
     public static ServiceInstance webSocket(ProcessStarter starter, Path directory) {
         return new ServiceInstance(
-                starter, Role.WEBSOCKET, directory, WebSocketProcess.LOCK, Settings.FILE);
+                starter, Role.WEBSOCKET, directory, WebSocketProcess.LOCK, ProcessSettings.FILE);
     }
 
     /// Takes the next step in starting or replacing the process, without waiting for it.

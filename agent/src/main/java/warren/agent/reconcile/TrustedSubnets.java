@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import warren.agent.config.AgentConfig;
-import warren.agent.config.TrustedSubnet;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.peer.PublicAddresses;
 import warren.agent.setting.SettingParsers;
@@ -64,7 +63,7 @@ public record TrustedSubnets(List<IpPrefix> configured, IpPrefix overlay, Settin
 
     private IpPrefix parse(String text, HostNetwork host) throws RefusedException {
         try {
-            IpPrefix subnet = TrustedSubnet.parse(text);
+            IpPrefix subnet = SettingParsers.trustedSubnet(text);
             if (subnet.overlaps(overlay)) {
                 throw RefusedException.of(
                         subnet + " overlaps the overlay network " + overlay, advice(host));

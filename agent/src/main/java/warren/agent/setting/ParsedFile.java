@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import warren.agent.setting.Settings.Transport;
 import warren.control.text.UserText;
 
 /// The syntax of `agent.conf`: encoding, comments and `key = value` lines. Immutable.
@@ -27,6 +28,7 @@ public record ParsedFile(
     public static final String OBSOLETE_KEY = "gossip-port";
 
     private static final int MAX_SETTINGS = 1000;
+    private static final int MAX_PROBLEMS = 10;
     private static final int MAX_LINE = 4096;
     private static final int MAX_EXCERPT = 300;
 
@@ -97,6 +99,35 @@ public record ParsedFile(
         return new ParsedFile(name, values, List.copyOf(assignments), List.copyOf(invalid));
     }
 
+    /// @throws IOException naming the invalid lines
+    public SettingValues validValues() throws IOException {
+        List<String> problems = new ArrayList<>();
+        invalid.stream()
+                .limit(MAX_PROBLEMS)
+                .forEach(
+                        it ->
+                                problems.add(
+                                        "line "
+                                                + it.line
+                                                + ": "
+                                                + it.excerpt
+                                                + " ("
+                                                + it.reason
+                                                + ")"));
+        if (invalid.size() > MAX_PROBLEMS) {
+            problems.add("and more");
+        }
+        if (hasTransportConflict()) {
+            problems.add(
+                    "`transport = websocket` conflicts with `websocket`"
+                            + " (an entry point needs UDP; remove either setting)");
+        }
+        if (!problems.isEmpty()) {
+            throw new IOException(name + ": invalid settings: " + String.join(", ", problems));
+        }
+        return values;
+    }
+
     /// The valid lines that have this key.
     public List<Assignment> assignmentsOf(String key) {
         return assignments.stream().filter(it -> it.key.equals(key)).toList();
@@ -109,7 +140,7 @@ public record ParsedFile(
 
     /// Whether the file forbids UDP on an entry point, which needs UDP.
     public boolean hasTransportConflict() {
-        return values.get(Settings.TRANSPORT).equals("websocket")
+        return values.get(Settings.TRANSPORT) == Transport.WEBSOCKET
                 && values.get(Settings.WEBSOCKET).isPresent();
     }
 

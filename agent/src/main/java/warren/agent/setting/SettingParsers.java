@@ -50,11 +50,6 @@ public final class SettingParsers {
                 Optional.of(UserText.keyword(value)).filter(it -> !it.equals("off")).map(parser);
     }
 
-    static Optional<String> tunnel(String value) {
-        return Optional.of(oneOf("auto", "kernel", "userspace").apply(value))
-                .filter(it -> !it.equals("auto"));
-    }
-
     static String proxy(String value) {
         if (UserText.keyword(value).matches("off|none|direct|")) {
             return "";

@@ -3,6 +3,7 @@ package warren.agent.setting;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import warren.websocket.HttpProxy;
@@ -18,6 +19,7 @@ final class SettingText {
             case List<?> list when list.isEmpty() -> "none";
             case List<?> list ->
                     list.stream().map(Object::toString).collect(Collectors.joining(", "));
+            case Enum<?> choice -> word(choice);
             case Boolean on -> on ? "on" : "off";
             case Integer number when number == 0 -> "off";
             case Duration interval -> duration(interval);
@@ -26,9 +28,12 @@ final class SettingText {
         };
     }
 
+    static String word(Enum<?> choice) {
+        return choice.name().toLowerCase(Locale.ROOT);
+    }
+
     private static String absent(Setting<?> setting) {
         return switch (setting.name()) {
-            case "tunnel" -> "auto";
             case "websocket", "metrics", "key-rotation", "secret-rotation" -> "off";
             default -> "(not set)";
         };

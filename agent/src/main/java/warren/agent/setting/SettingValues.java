@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// The value of each [Setting]. Immutable.
 ///
@@ -27,12 +26,6 @@ public record SettingValues(Map<String, Object> values) {
         Map<String, Object> next = new TreeMap<>(values);
         next.put(setting.name(), value);
         next.remove(setting.name(), setting.defaultValue());
-        return new SettingValues(Map.copyOf(next));
-    }
-
-    public SettingValues without(Setting<?>... settings) {
-        Map<String, Object> next = new TreeMap<>(values);
-        Stream.of(settings).map(Setting::name).forEach(next::remove);
         return new SettingValues(Map.copyOf(next));
     }
 

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import warren.net.Endpoint;
 import warren.net.IpPrefix;
 import warren.net.WebSocketUrl;
@@ -19,24 +21,50 @@ import warren.tunnel.relay.RelayOptions;
 /// Every setting, with its type, default and syntax; `docs/reference/configuration.md` describes
 /// them. The agent checks the whole file against this list before any feature exists.
 public final class Settings {
-    // The exported API needs these defaults as compile-time constants.
-    public static final String DEFAULT_INTERFACE = "wg0";
-    public static final int DEFAULT_PORT = 51820;
-    public static final int DEFAULT_JOIN_PORT = 51821;
+    /// Which WireGuard implementation encrypts a node's packets.
+    public enum TunnelKind {
+        /// The kernel's if it has one, and otherwise userspace.
+        AUTO,
+        KERNEL,
+        /// `warren wireguard`, a separate process.
+        USERSPACE
+    }
+
+    public enum Transport {
+        AUTO,
+        /// This node reaches other nodes only through entry points.
+        WEBSOCKET
+    }
+
+    public enum FastPathMode {
+        /// Unless the host has firewall or routing rules that may stop traffic between containers.
+        AUTO,
+        ON,
+        OFF
+    }
+
+    /// Which container names have an AAAA record.
+    public enum Ipv6Answers {
+        /// Only names under `warren.internal`, so that short names reach IPv4-only servers.
+        AUTO,
+        ON,
+        OFF
+    }
 
     private static final Map<String, Setting<?>> ALL = new LinkedHashMap<>();
 
     public static final Setting<String> INTERFACE =
-            declare("interface", DEFAULT_INTERFACE, SettingParsers::interfaceName);
-    public static final Setting<Integer> PORT = declare("port", DEFAULT_PORT, SettingParsers::port);
+            declare("interface", "wg0", SettingParsers::interfaceName);
+    public static final Setting<Integer> PORT = declare("port", 51820, SettingParsers::port);
     public static final Setting<Integer> JOIN_PORT =
-            declare("join-port", DEFAULT_JOIN_PORT, SettingParsers::port);
+            declare("join-port", 51821, SettingParsers::port);
     public static final Setting<Integer> DEVICE_PORT =
             declare("device-port", 51823, SettingParsers::port);
     public static final Setting<List<IpPrefix>> TRUST =
             declare(new Setting<List<IpPrefix>>("trust", List.of(), SettingParsers::moreSubnets));
-    public static final Setting<Optional<String>> TUNNEL =
-            declare("tunnel", Optional.empty(), SettingParsers::tunnel);
+    public static final Setting<TunnelKind> TUNNEL = choice("tunnel", TunnelKind.AUTO);
+
+    /// The rate limit in Mbit/s; 0 disables relaying.
     public static final Setting<Integer> RELAY =
             declare("relay", RelayOptions.MBIT, SettingParsers::relayMbit);
     public static final Setting<Optional<Endpoint>> WEBSOCKET =
@@ -47,19 +75,18 @@ public final class Settings {
             optional("websocket-certificate", SettingParsers::file);
     public static final Setting<Optional<Path>> WEBSOCKET_KEY =
             optional("websocket-key", SettingParsers::file);
+
+    /// With any password. An empty text means no proxy, and no value means that of the environment.
     public static final Setting<Optional<String>> PROXY = optional("proxy", SettingParsers::proxy);
-    public static final Setting<String> TRANSPORT =
-            declare("transport", "auto", oneOf("auto", "websocket"));
+    public static final Setting<Transport> TRANSPORT = choice("transport", Transport.AUTO);
     public static final Setting<List<Integer>> SERVE =
             declare("serve", List.of(), SettingParsers::ports);
     public static final Setting<List<Integer>> SERVE_NODES =
             declare("serve-nodes", List.of(), SettingParsers::ports);
-    public static final Setting<String> FAST_PATH =
-            declare("fast-path", "auto", oneOf("auto", "on", "off"));
+    public static final Setting<FastPathMode> FAST_PATH = choice("fast-path", FastPathMode.AUTO);
     public static final Setting<Boolean> ALLOW_OVERLAP =
             declare("allow-overlap", false, SettingParsers::onOrOff);
-    public static final Setting<String> DNS_IPV6 =
-            declare("dns-ipv6", "auto", oneOf("auto", "on", "off"));
+    public static final Setting<Ipv6Answers> DNS_IPV6 = choice("dns-ipv6", Ipv6Answers.AUTO);
     public static final Setting<Optional<Path>> DOCKER_SOCKET =
             optional("docker-socket", SettingParsers::socket);
     public static final Setting<List<String>> DISCOVERY =
@@ -86,6 +113,16 @@ public final class Settings {
             throw new IllegalArgumentException(SettingNames.describeUnknown(name));
         }
         return setting;
+    }
+
+    private static <E extends Enum<E>> Setting<E> choice(String name, E unset) {
+        Class<E> type = unset.getDeclaringClass();
+        String[] words =
+                Stream.of(type.getEnumConstants()).map(SettingText::word).toArray(String[]::new);
+        return declare(
+                name,
+                unset,
+                oneOf(words).andThen(it -> Enum.valueOf(type, it.toUpperCase(Locale.ROOT))));
     }
 
     private static <T> Setting<Optional<T>> optional(String name, Function<String, T> parser) {

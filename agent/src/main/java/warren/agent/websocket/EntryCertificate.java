@@ -10,7 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.ServiceSettings;
+import warren.agent.config.AgentConfig;
+import warren.agent.setting.Settings;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.net.WebSocketUrl;
@@ -24,13 +25,13 @@ final class EntryCertificate {
 
     private static final int MAX_BYTES = 64 << 10;
 
-    private final ServiceSettings settings;
+    private final AgentConfig config;
     private final StateDirectory state;
     private String pem = "";
     private String fingerprint = "";
 
-    EntryCertificate(ServiceSettings settings, StateDirectory state) {
-        this.settings = settings;
+    EntryCertificate(AgentConfig config, StateDirectory state) {
+        this.config = config;
         this.state = state;
     }
 
@@ -38,8 +39,8 @@ final class EntryCertificate {
     ///
     /// @param host the name for a generated certificate
     void refresh(String host) throws IOException {
-        Path file = settings.webSocketCertificate();
-        Path key = settings.webSocketKey();
+        Path file = config.get(Settings.WEBSOCKET_CERTIFICATE).orElse(null);
+        Path key = config.get(Settings.WEBSOCKET_KEY).orElse(null);
         if (file != null) {
             String next = read(file) + "\n" + (key == null ? "" : read(key));
             try {
@@ -76,7 +77,7 @@ final class EntryCertificate {
             return null;
         }
         String text = new String(file, ISO_8859_1);
-        WebSocketUrl configured = settings.webSocketUrl();
+        WebSocketUrl configured = config.get(Settings.WEBSOCKET_URL).orElse(null);
         try {
             List<String> hosts = ServerCertificate.parse(text).hosts();
             return configured == null || hosts.contains(configured.host()) ? text : null;

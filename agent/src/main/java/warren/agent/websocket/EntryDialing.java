@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.problem.ProblemCode;
+import warren.agent.setting.Settings;
 import warren.control.api.Diagnosis;
 import warren.control.api.Remedy;
 import warren.net.WebSocketUrl;
@@ -44,7 +45,7 @@ public final class EntryDialing {
     private EntryDialing() {}
 
     public static ProxySettings proxies(AgentConfig config) {
-        return ProxySettings.of(config.services().proxy(), System.getenv());
+        return ProxySettings.of(config.get(Settings.PROXY).orElse(null), System.getenv());
     }
 
     /// What to do about failed connections. Only a [DialException] has a specific remedy.

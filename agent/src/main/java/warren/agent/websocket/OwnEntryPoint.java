@@ -8,17 +8,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
-import warren.agent.config.ServiceSettings;
 import warren.agent.member.GossipLoop;
 import warren.agent.peer.PublicAddresses;
 import warren.agent.problem.ProblemCode;
+import warren.agent.setting.Settings;
 import warren.agent.store.StateDirectory;
 import warren.cluster.node.HostPort;
 import warren.control.api.Diagnosis;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
-import warren.websocket.Settings;
+import warren.websocket.ProcessSettings;
 
 /// This node as an entry point: derives the listener's settings, and publishes its URL. Confined to
 /// one thread at a time, except for [#problem].
@@ -27,24 +27,22 @@ final class OwnEntryPoint {
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final AgentConfig config;
-    private final ServiceSettings settings;
     private final GossipLoop gossip;
     private final EntryCertificate certificate;
     private List<HostPort> endpoints = List.of();
     private long refreshedNanos;
-    private Settings.@Nullable Server server;
+    private ProcessSettings.@Nullable Server server;
     private volatile @Nullable String failure;
 
     OwnEntryPoint(AgentConfig config, StateDirectory state, GossipLoop gossip) {
         this.config = config;
-        this.settings = config.services();
         this.gossip = gossip;
-        this.certificate = new EntryCertificate(settings, state);
+        this.certificate = new EntryCertificate(config, state);
     }
 
     /// @param inherited the running listener's settings, which stay if the certificate is unusable
-    void start(Settings.@Nullable Server inherited, long nowNanos) {
-        if (settings.webSocket() == null) {
+    void start(ProcessSettings.@Nullable Server inherited, long nowNanos) {
+        if (config.get(Settings.WEBSOCKET).isEmpty()) {
             gossip.publishEntryPoint(null);
         } else {
             server = inherited;
@@ -53,7 +51,7 @@ final class OwnEntryPoint {
     }
 
     /// Null if this node is no entry point.
-    Settings.@Nullable Server server(long nowNanos) {
+    ProcessSettings.@Nullable Server server(long nowNanos) {
         if (nowNanos - refreshedNanos >= REFRESH_NANOS
                 || !endpoints.equals(gossip.view().own().content().endpoints())) {
             refresh(nowNanos);
@@ -64,16 +62,16 @@ final class OwnEntryPoint {
     private void refresh(long nowNanos) {
         refreshedNanos = nowNanos;
         endpoints = gossip.view().own().content().endpoints();
-        Endpoint address = settings.webSocket();
+        Endpoint address = config.get(Settings.WEBSOCKET).orElse(null);
         if (address == null) {
             return;
         }
         try {
-            WebSocketUrl configured = settings.webSocketUrl();
+            WebSocketUrl configured = config.get(Settings.WEBSOCKET_URL).orElse(null);
             WebSocketUrl url = configured != null ? configured : derivedUrl(address);
             certificate.refresh(url.host());
             server =
-                    new Settings.Server(
+                    new ProcessSettings.Server(
                             address, config.joinPort(), configured != null, certificate.pem());
             gossip.publishEntryPoint(
                     url.fingerprint() != null
@@ -121,18 +119,21 @@ final class OwnEntryPoint {
     }
 
     private @Nullable String conflict() {
-        if (settings.webSocket() == null) {
-            return settings.webSocketUrl() == null && settings.webSocketCertificate() == null
+        if (config.get(Settings.WEBSOCKET).isEmpty()) {
+            return config.get(Settings.WEBSOCKET_URL).isEmpty()
+                            && config.get(Settings.WEBSOCKET_CERTIFICATE).isEmpty()
                     ? null
                     : "`websocket` is not set to a port";
         }
-        if (settings.webSocketKey() != null && settings.webSocketCertificate() == null) {
+        if (config.get(Settings.WEBSOCKET_KEY).isPresent()
+                && config.get(Settings.WEBSOCKET_CERTIFICATE).isEmpty()) {
             return "`websocket-key` needs `websocket-certificate`";
         }
-        if (settings.webSocketUrl() == null && isInternal(settings.webSocket().address())) {
+        if (config.get(Settings.WEBSOCKET_URL).isEmpty()
+                && isInternal(config.get(Settings.WEBSOCKET).orElseThrow().address())) {
             return "`websocket` names a private address that is no endpoint, so it needs `websocket-url`";
         }
-        return config.relayMbit() == 0
+        return config.get(Settings.RELAY) == 0
                 ? "with `relay = off`, its clients reach no other member"
                 : null;
     }

@@ -28,6 +28,7 @@ import warren.agent.peer.WebSockets;
 import warren.agent.problem.ProblemCode;
 import warren.agent.process.ServiceSupervisor;
 import warren.agent.process.ServiceSupervisor.State;
+import warren.agent.setting.Settings;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -40,8 +41,8 @@ import warren.net.port.Loopback;
 import warren.paths.WebSocketNeeds;
 import warren.tunnel.relay.RelayOptions;
 import warren.websocket.ProbePorts;
+import warren.websocket.ProcessSettings;
 import warren.websocket.ProxySettings;
-import warren.websocket.Settings;
 
 /// Runs the WebSocket process while this node is an entry point or needs one. After [#start] it is
 /// confined to the `paths` loop, except for [#joinedAt] and [#entryFailures].
@@ -60,7 +61,7 @@ public final class WebSocketService implements WebSockets, Feature {
     private final Supplier<ProbePorts> ports;
 
     /// What the file holds; null if there is none.
-    private @Nullable Settings saved;
+    private @Nullable ProcessSettings saved;
 
     private Set<NodeId> connected = Set.of();
 
@@ -92,14 +93,14 @@ public final class WebSocketService implements WebSockets, Feature {
 
     /// Stops the process, which otherwise outlives the agent.
     public static void stop(AgentConfig config) throws IOException {
-        Files.deleteIfExists(directory(config).resolve(Settings.FILE));
+        Files.deleteIfExists(directory(config).resolve(ProcessSettings.FILE));
     }
 
     /// Takes over the previous agent's process, and publishes this node's URL.
     public void start() throws IOException {
-        if (Files.exists(directory(config).resolve(Settings.FILE))) {
+        if (Files.exists(directory(config).resolve(ProcessSettings.FILE))) {
             try {
-                saved = Settings.load(directory(config));
+                saved = ProcessSettings.load(directory(config));
             } catch (IOException e) {
                 LOG.log(Level.WARNING, "stopping the websocket process reason={0}", e.getMessage());
                 stop(config);
@@ -139,7 +140,7 @@ public final class WebSocketService implements WebSockets, Feature {
 
     /// Writes the process's settings, and starts it if this node needs it.
     private State ensure() throws IOException {
-        Settings.Server server = own.server(host.nanoTime());
+        ProcessSettings.Server server = own.server(host.nanoTime());
         Map<Long, List<WebSocketUrl>> entries = new HashMap<>();
         records(connected).forEach(it -> entries.put(it.id().low(), urls.of(it)));
         if (server == null && entries.isEmpty()) {
@@ -147,15 +148,15 @@ public final class WebSocketService implements WebSockets, Feature {
                 stop(config);
                 saved = null;
             }
-            return config.services().webSocket() == null ? State.UNNEEDED : State.WAITING;
+            return config.get(Settings.WEBSOCKET).isEmpty() ? State.UNNEEDED : State.WAITING;
         }
         UUID secret =
                 saved != null
                         ? saved.secret()
                         : new UUID(host.random().nextLong(), host.random().nextLong());
         ProbePorts probes = ports.get();
-        Settings next =
-                new Settings(
+        ProcessSettings next =
+                new ProcessSettings(
                         config.tunnelPort(),
                         RelayOptions.PORT,
                         probes,
@@ -163,7 +164,7 @@ public final class WebSocketService implements WebSockets, Feature {
                         entries,
                         proxies,
                         secret);
-        if (!next.equals(saved) || !Files.exists(directory(config).resolve(Settings.FILE))) {
+        if (!next.equals(saved) || !Files.exists(directory(config).resolve(ProcessSettings.FILE))) {
             next.save(directory(config));
             saved = next;
         }
@@ -171,7 +172,7 @@ public final class WebSocketService implements WebSockets, Feature {
     }
 
     private Diagnosis describe(IOException e) {
-        Endpoint listener = config.services().webSocket();
+        Endpoint listener = config.get(Settings.WEBSOCKET).orElse(null);
         String reason =
                 listener != null && PortHolder.TCP.isHeld(listener.port())
                         ? PortHolder.TCP.explain(e, listener.port())

@@ -26,7 +26,7 @@ class AgentConfigTest {
     @Test
     void theFileOverridesDefaults() throws IOException {
         AgentConfig config =
-                ConfigFile.parse(
+                AgentConfig.parse(
                         "f",
                         List.of(
                                 "# comment",
@@ -37,42 +37,46 @@ class AgentConfigTest {
                                 "tunnel = userspace"));
         assertEquals(
                 AgentConfig.standard()
-                        .withInterface("warren0")
-                        .withTunnelPort(5000)
-                        .withJoinPort(5001)
-                        .withTunnel(TunnelKind.USERSPACE),
-                config);
+                        .with(Settings.INTERFACE, "warren0")
+                        .with(Settings.PORT, 5000)
+                        .with(Settings.JOIN_PORT, 5001)
+                        .with(Settings.TUNNEL, Settings.TunnelKind.USERSPACE)
+                        .values(),
+                config.values());
     }
 
     @Test
     void relayingIsLimitedOrRefused() throws IOException {
-        assertEquals(1000, ConfigFile.parse("f", List.of("relay = on")).relayMbit());
-        assertEquals(200, ConfigFile.parse("f", List.of("relay = 200")).relayMbit());
-        assertEquals(0, ConfigFile.parse("f", List.of("relay = off")).relayMbit());
-        assertThrows(IOException.class, () -> ConfigFile.parse("f", List.of("relay = 0")));
+        assertEquals(1000, AgentConfig.parse("f", List.of("relay = on")).get(Settings.RELAY));
+        assertEquals(200, AgentConfig.parse("f", List.of("relay = 200")).get(Settings.RELAY));
+        assertEquals(0, AgentConfig.parse("f", List.of("relay = off")).get(Settings.RELAY));
+        assertThrows(IOException.class, () -> AgentConfig.parse("f", List.of("relay = 0")));
     }
 
     @Test
     void portsServedToContainersAreListed() throws IOException {
         assertEquals(
-                List.of(9100, 5432), ConfigFile.parse("f", List.of("serve = 9100, 5432")).served());
+                List.of(9100, 5432),
+                AgentConfig.parse("f", List.of("serve = 9100, 5432")).get(Settings.SERVE));
         assertEquals(
                 List.of(9100),
-                ConfigFile.parse("f", List.of("serve = 9100 # metrics", " # x")).served());
-        assertThrows(IOException.class, () -> ConfigFile.parse("f", List.of("serve = ssh")));
+                AgentConfig.parse("f", List.of("serve = 9100 # metrics", " # x"))
+                        .get(Settings.SERVE));
+        assertThrows(IOException.class, () -> AgentConfig.parse("f", List.of("serve = ssh")));
     }
 
     @Test
     void rotationIntervalsAreAtLeastAMinuteOrOff() throws IOException {
-        assertEquals(Optional.of(Duration.ofDays(30)), ServiceSettings.DEFAULTS.keyRotation());
-        assertEquals(Optional.empty(), ServiceSettings.DEFAULTS.secretRotation());
-        ServiceSettings settings =
-                ConfigFile.parse("f", List.of("key-rotation = off", "secret-rotation = 60s"))
-                        .services();
-        assertEquals(Optional.empty(), settings.keyRotation());
-        assertEquals(Optional.of(Duration.ofMinutes(1)), settings.secretRotation());
+        assertEquals(
+                Optional.of(Duration.ofDays(30)),
+                AgentConfig.standard().get(Settings.KEY_ROTATION));
+        assertEquals(Optional.empty(), AgentConfig.standard().get(Settings.SECRET_ROTATION));
+        AgentConfig settings =
+                AgentConfig.parse("f", List.of("key-rotation = off", "secret-rotation = 60s"));
+        assertEquals(Optional.empty(), settings.get(Settings.KEY_ROTATION));
+        assertEquals(Optional.of(Duration.ofMinutes(1)), settings.get(Settings.SECRET_ROTATION));
         for (String line : List.of("key-rotation = 59s", "secret-rotation = 59s")) {
-            var e = assertThrows(IOException.class, () -> ConfigFile.parse("f", List.of(line)));
+            var e = assertThrows(IOException.class, () -> AgentConfig.parse("f", List.of(line)));
             assertEquals(
                     "f: invalid settings: line 1: " + line + " (expected at least 1m, or off)",
                     e.getMessage());
@@ -94,7 +98,7 @@ class AgentConfigTest {
                 assertThrows(
                         IOException.class,
                         () ->
-                                ConfigFile.parse(
+                                AgentConfig.parse(
                                         "f",
                                         List.of(
                                                 "port = 0",

@@ -100,7 +100,9 @@ final class ConfigFileTest {
     void pathsAreLiteral() throws IOException {
         String path = "/run/A\tb,#1;=.sock";
         for (String value : List.of(path, "unix://" + path, "\"" + path + "\"")) {
-            assertEquals(Path.of(path), load("docker-socket = " + value).services().dockerSocket());
+            assertEquals(
+                    Path.of(path),
+                    load("docker-socket = " + value).get(Settings.DOCKER_SOCKET).orElse(null));
         }
     }
 
@@ -129,13 +131,13 @@ final class ConfigFileTest {
     @Test
     void spacesSeparateTheItemsOfAList() throws IOException {
         AgentConfig config =
-                ConfigFile.parse(
+                AgentConfig.parse(
                         "f",
                         List.of(
                                 "serve = 22 80, \"443\" \"9100\"",
                                 "trust = 10.0.0.0/24 10.0.1.0/24"));
-        assertEquals(List.of(22, 80, 443, 9100), config.served());
-        assertEquals("[10.0.0.0/24, 10.0.1.0/24]", config.trusted().toString());
+        assertEquals(List.of(22, 80, 443, 9100), config.get(Settings.SERVE));
+        assertEquals("[10.0.0.0/24, 10.0.1.0/24]", config.get(Settings.TRUST).toString());
         assertRefused("serve = 22 443", "(expected ports; write either 22443 or 22, 443)");
         assertRefused("serve = 80 - 90", "(expected ports");
         assertRefused("serve = 80,,443", "(expected ports");
@@ -188,29 +190,30 @@ final class ConfigFileTest {
 
     @Test
     void forcesWebSocketExceptOnAnEntryPoint() throws IOException {
-        assertEquals(ServiceSettings.DEFAULTS, services("transport = auto"));
-        assertTrue(services("transport = WebSocket").forcesWebSocket());
+        assertEquals(AgentConfig.standard(), parse("transport = auto"));
+        assertEquals(
+                Settings.Transport.WEBSOCKET,
+                parse("transport = WebSocket").get(Settings.TRANSPORT));
         assertRefused("transport = websocket\nwebsocket = 443", "an entry point needs UDP");
     }
 
-    private static ServiceSettings services(String... lines) throws IOException {
-        return ConfigFile.parse("f", List.of(lines)).services();
+    private static AgentConfig parse(String... lines) throws IOException {
+        return AgentConfig.parse("f", List.of(lines));
     }
 
     @Test
     void acceptsCommonSpellingsOfProxyAndListener() throws IOException {
-        assertEquals("", services("proxy = None").proxy());
-        assertEquals("", services("proxy =").proxy());
-        assertEquals(services("websocket = 443"), services("websocket = :443"));
-        assertEquals(services("websocket = 443"), services("websocket = 443/tcp"));
-        assertEquals(services("websocket = 127.0.0.1:80"), services("websocket = localhost:80"));
+        assertEquals("", parse("proxy = None").get(Settings.PROXY).orElseThrow());
+        assertEquals("", parse("proxy =").get(Settings.PROXY).orElseThrow());
+        assertEquals(parse("websocket = 443"), parse("websocket = :443"));
+        assertEquals(parse("websocket = 443"), parse("websocket = 443/tcp"));
+        assertEquals(parse("websocket = 127.0.0.1:80"), parse("websocket = localhost:80"));
     }
 
     @Test
     void aWebSocketUrlNeedsNoScheme() throws IOException {
         for (String url : List.of("example.com", "example.com/Path", "gw:8443", "[2001:db8::1]")) {
-            assertEquals(
-                    services("websocket-url = wss://" + url), services("websocket-url = " + url));
+            assertEquals(parse("websocket-url = wss://" + url), parse("websocket-url = " + url));
         }
         for (String url :
                 List.of(
@@ -226,11 +229,11 @@ final class ConfigFileTest {
 
     @Test
     void aCapitalMNeverRotatesWithinMinutes() throws IOException {
-        assertEquals(services("secret-rotation = 90d"), services("secret-rotation = 3M"));
-        assertEquals(services("key-rotation = 180d"), services("key-rotation = '6 M'"));
-        assertEquals(services("key-rotation = 365d"), services("key-rotation = 5256000M"));
-        assertEquals(services("key-rotation = 90m"), services("key-rotation = 1H30M"));
-        assertEquals(services("key-rotation = 210s"), services("key-rotation = 3M30S"));
+        assertEquals(parse("secret-rotation = 90d"), parse("secret-rotation = 3M"));
+        assertEquals(parse("key-rotation = 180d"), parse("key-rotation = '6 M'"));
+        assertEquals(parse("key-rotation = 365d"), parse("key-rotation = 5256000M"));
+        assertEquals(parse("key-rotation = 90m"), parse("key-rotation = 1H30M"));
+        assertEquals(parse("key-rotation = 210s"), parse("key-rotation = 3M30S"));
     }
 
     @Test
@@ -247,8 +250,8 @@ final class ConfigFileTest {
                     AgentConfig.standard(),
                     load("serve = X\ntrust = X\ndiscovery = X".replace("X", empty)));
         }
-        assertEquals(services("metrics = 0.0.0.0:9586"), services("metrics = :9586"));
-        assertEquals(services("metrics = 127.0.0.1:9586"), services("metrics = LocalHost:9586"));
+        assertEquals(parse("metrics = 0.0.0.0:9586"), parse("metrics = :9586"));
+        assertEquals(parse("metrics = 127.0.0.1:9586"), parse("metrics = LocalHost:9586"));
         assertRefused("metrics = 9586", "expected an IP address and port");
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.setting.Settings;
 
 class ProxyPasswordTest {
     @ParameterizedTest
@@ -25,15 +26,16 @@ class ProxyPasswordTest {
                 "websocket-url = wss://u:hunter2@h"
             })
     void anErrorOmitsIt(String line) {
-        IOException e = assertThrows(IOException.class, () -> ConfigFile.parse("f", List.of(line)));
+        IOException e =
+                assertThrows(IOException.class, () -> AgentConfig.parse("f", List.of(line)));
         assertFalse(e.getMessage().contains("hunter2"), e.getMessage());
     }
 
     @Test
     void itKeepsItsCaseAndIsNotPrinted() throws IOException {
         AgentConfig config =
-                ConfigFile.parse("f", List.of("proxy = http://u:Hunter#2@h:1 # comment"));
-        assertEquals("http://u:Hunter#2@h:1", config.services().proxy());
+                AgentConfig.parse("f", List.of("proxy = http://u:Hunter#2@h:1 # comment"));
+        assertEquals("http://u:Hunter#2@h:1", config.get(Settings.PROXY).orElse(null));
         assertFalse(config.toString().contains("Hunter"), config::toString);
     }
 }

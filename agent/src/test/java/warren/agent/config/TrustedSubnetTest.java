@@ -7,11 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.setting.SettingParsers;
 
 class TrustedSubnetTest {
     @Test
     void acceptsLanSubnets() {
-        assertEquals("10.0.0.0/24", TrustedSubnet.parse("10.0.0.0/24").toString());
+        assertEquals("10.0.0.0/24", SettingParsers.trustedSubnet("10.0.0.0/24").toString());
     }
 
     @ParameterizedTest
@@ -27,7 +28,9 @@ class TrustedSubnetTest {
                     fd00::/64, 'fd00::/64 is not IPv4, which VXLAN needs here'
                     """)
     void rejectsOtherSubnetsWithAReason(String text, String reason) {
-        var e = assertThrows(IllegalArgumentException.class, () -> TrustedSubnet.parse(text));
+        var e =
+                assertThrows(
+                        IllegalArgumentException.class, () -> SettingParsers.trustedSubnet(text));
         assertEquals(reason, e.getMessage());
     }
 }

@@ -33,7 +33,7 @@ final class UserInputFuzzTest {
         checkAgreesWithTheAgent(text.lines().limit(1000).toList());
         assertTrue(String.valueOf(RuleText.wildcardWarning(text)).matches("[ -~]{1,200}"));
         try {
-            var _ = ConfigFile.parse("f", text.lines().toList());
+            var _ = AgentConfig.parse("f", text.lines().toList());
         } catch (IOException e) {
             String message = String.valueOf(e.getMessage());
             assertTrue(message.startsWith("f: invalid settings: ") && message.length() < 8192);
@@ -75,7 +75,7 @@ final class UserInputFuzzTest {
     private static void checkAgreesWithTheAgent(List<String> lines) throws IOException {
         boolean starts;
         try {
-            starts = new PortTable(ConfigFile.parse("f", lines)).collisions().isEmpty();
+            starts = new PortTable(AgentConfig.parse("f", lines)).collisions().isEmpty();
         } catch (IOException _) {
             starts = false;
         }

@@ -24,7 +24,7 @@ import warren.net.PeerConfig;
 import warren.net.PublicKey;
 import warren.net.port.Loopback;
 import warren.tunnel.relay.RelayOptions;
-import warren.websocket.Settings;
+import warren.websocket.ProcessSettings;
 
 /// Replaces the LAN of a [MemoryNetwork] with NATs, relays and WebSocket connections. Relays and
 /// connections follow the files that the agents write for those processes, and start at once.
@@ -137,9 +137,9 @@ public final class MemoryInternet {
     private static Set<Long> connections(MemoryHost client) {
         Path directory = client.webSocketDirectory();
         try {
-            return directory == null || !Files.exists(directory.resolve(Settings.FILE))
+            return directory == null || !Files.exists(directory.resolve(ProcessSettings.FILE))
                     ? Set.of()
-                    : Settings.load(directory).entries().keySet();
+                    : ProcessSettings.load(directory).entries().keySet();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

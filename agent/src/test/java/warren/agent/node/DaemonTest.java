@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.config.AgentConfig;
 import warren.agent.host.LinuxHost;
+import warren.agent.setting.Settings;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
 import warren.agent.tunnel.FakeTunnel;
@@ -45,6 +46,9 @@ class DaemonTest {
     }
 
     private AgentConfig config(int joinPort) {
-        return AgentConfig.standard().under(directory).withInterface("wrv0").withJoinPort(joinPort);
+        return AgentConfig.standard()
+                .under(directory)
+                .with(Settings.INTERFACE, "wrv0")
+                .with(Settings.JOIN_PORT, joinPort);
     }
 }

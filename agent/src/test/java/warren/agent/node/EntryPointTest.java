@@ -32,9 +32,9 @@ import warren.control.RefusedException;
 import warren.control.Step;
 import warren.control.api.Routes;
 import warren.net.WebSocketUrl;
+import warren.websocket.ProcessSettings;
 import warren.websocket.SelfSigned;
 import warren.websocket.ServerCertificate;
-import warren.websocket.Settings;
 
 /// An entry point's settings, certificate, record and invitations.
 @ExtendWith(FastCurves.class)
@@ -84,7 +84,8 @@ class EntryPointTest {
     }
 
     private String servedFingerprint() throws IOException {
-        return ServerCertificate.parse(Settings.load(runtime(entry)).server().pem()).fingerprint();
+        return ServerCertificate.parse(ProcessSettings.load(runtime(entry)).server().pem())
+                .fingerprint();
     }
 
     private String problems() {
@@ -101,20 +102,20 @@ class EntryPointTest {
                 "wss://" + entry.host().address() + ":8443#" + servedFingerprint(), url.toString());
         assertEquals(url, Invitation.parse(invitation(entry)).entryPoint());
         assertTrue(invitation(member).startsWith("warren2."));
-        assertFalse(Settings.load(runtime(entry)).server().allowsPlain());
+        assertFalse(ProcessSettings.load(runtime(entry)).server().allowsPlain());
         assertFalse(Files.exists(runtime(member)));
         assertTrue(member.daemon().call(Routes.PEERS).getFirst().acceptsWebSocket());
         assertFalse(entry.daemon().call(Routes.PEERS).getFirst().acceptsWebSocket());
 
-        Settings before = Settings.load(runtime(entry));
+        ProcessSettings before = ProcessSettings.load(runtime(entry));
         entry.restart();
         assertEquals(url, entry.saved().own().entryPoint());
         agents.pass(Duration.ofSeconds(5));
-        assertEquals(before, Settings.load(runtime(entry)));
+        assertEquals(before, ProcessSettings.load(runtime(entry)));
 
         configure("websocket = off\n");
         assertNull(advertised());
-        assertFalse(Files.exists(runtime(entry).resolve(Settings.FILE)));
+        assertFalse(Files.exists(runtime(entry).resolve(ProcessSettings.FILE)));
     }
 
     @Test
@@ -141,7 +142,7 @@ class EntryPointTest {
         configure("websocket = 443\n");
         entry.leave(new LeaveRequest(true));
         assertFalse(Files.exists(entry.file("websocket.pem")));
-        assertFalse(Files.exists(runtime(entry).resolve(Settings.FILE)));
+        assertFalse(Files.exists(runtime(entry).resolve(ProcessSettings.FILE)));
     }
 
     @Test
@@ -149,7 +150,7 @@ class EntryPointTest {
         configure("websocket = 443\n");
         configure("websocket = 443\nwebsocket-url = https://a.example/w\n");
         assertEquals("wss://a.example/w#" + servedFingerprint(), advertised().toString());
-        Settings.Server server = Settings.load(runtime(entry)).server();
+        ProcessSettings.Server server = ProcessSettings.load(runtime(entry)).server();
         assertEquals(List.of("a.example"), ServerCertificate.parse(server.pem()).hosts());
         assertTrue(server.allowsPlain());
     }

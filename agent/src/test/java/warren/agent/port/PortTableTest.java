@@ -13,6 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.config.AgentConfig;
+import warren.agent.setting.Settings;
 
 final class PortTableTest {
     @TempDir Path directory;
@@ -44,8 +45,8 @@ final class PortTableTest {
 
     @Test
     void thePortOptionOverridesTheFile() throws IOException {
-        assertAccepted(load("device-port = 51820").withTunnelPort(51830));
-        assertRefused(load("device-port = 51830").withTunnelPort(51830), "both use UDP 51830");
+        assertAccepted(load("device-port = 51820").with(Settings.PORT, 51830));
+        assertRefused(load("device-port = 51830").with(Settings.PORT, 51830), "both use UDP 51830");
     }
 
     @Test

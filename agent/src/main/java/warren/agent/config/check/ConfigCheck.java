@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import warren.agent.problem.ProblemCode;
@@ -71,7 +70,7 @@ public final class ConfigCheck {
 
     /// The result on a host whose kernel is known to lack WireGuard.
     ConfigCheck withoutKernelWireguard() {
-        if (!values.get(Settings.TUNNEL).equals(Optional.of("kernel"))) {
+        if (values.get(Settings.TUNNEL) != Settings.TunnelKind.KERNEL) {
             return this;
         }
         LineProblem unsupported = new InvalidSettings(file).kernelWithoutWireguard();

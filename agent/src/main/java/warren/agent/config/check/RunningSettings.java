@@ -4,8 +4,6 @@ package warren.agent.config.check;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import warren.agent.config.AgentConfig;
 import warren.agent.setting.Setting;
 import warren.agent.setting.SettingValues;
@@ -29,7 +27,9 @@ public final class RunningSettings {
     /// @param config just loaded from `file`, with the options of `warren agent` applied
     /// @param tunnelKind `kernel` or `userspace`, whichever the agent has selected
     public RunningSettings(AgentConfig config, Path file, String tunnelKind) {
-        this.lacksKernelWireguard = config.tunnel() == null && tunnelKind.equals("userspace");
+        this.lacksKernelWireguard =
+                config.get(Settings.TUNNEL) == Settings.TunnelKind.AUTO
+                        && tunnelKind.equals("userspace");
         this.file = file;
         this.config = config;
         this.atStart = ConfigCheck.read(file, false);
@@ -42,14 +42,12 @@ public final class RunningSettings {
 
     public SettingsReport report() {
         ConfigCheck now = readAgain();
-        SettingValues running = running();
+        SettingValues running = config.values();
         List<Value> settings = new ArrayList<>();
         for (String key : Settings.names()) {
             Setting<?> setting = Settings.named(key);
             Source source =
-                    running.agreesWith(atStart.values(), setting)
-                            ? atStart.source(key)
-                            : Source.OPTION;
+                    config.options().contains(setting) ? Source.OPTION : atStart.source(key);
             boolean changes = now.canStart() && !running.agreesWith(now.values(), setting);
             settings.add(
                     new Value(
@@ -83,41 +81,20 @@ public final class RunningSettings {
         return shown;
     }
 
-    private SettingValues running() {
-        SettingValues values = SettingValues.DEFAULTS;
-        for (String key : Settings.names()) {
-            values = withService(values, Settings.named(key));
-        }
-        Optional<String> tunnel =
-                Optional.ofNullable(config.tunnel()).map(it -> it.name().toLowerCase(Locale.ROOT));
-        return values.withValue(Settings.INTERFACE, config.interfaceName())
-                .withValue(Settings.PORT, config.tunnelPort())
-                .withValue(Settings.JOIN_PORT, config.joinPort())
-                .withValue(Settings.TRUST, config.trusted())
-                .withValue(Settings.TUNNEL, tunnel)
-                .withValue(Settings.RELAY, config.relayMbit())
-                .withValue(Settings.SERVE, config.served());
-    }
-
-    private <T> SettingValues withService(SettingValues values, Setting<T> setting) {
-        return values.withValue(setting, config.services().get(setting));
-    }
-
     private ConfigCheck readAgain() {
         ConfigCheck now = ConfigCheck.read(file, false, this::withOptions);
         return lacksKernelWireguard ? now.withoutKernelWireguard() : now;
     }
 
-    /// A value that differed from the file at the start comes from `--interface` or `--port`, and
-    /// a restart with the same options keeps it.
+    /// A restart with the same options keeps their values.
     private SettingValues withOptions(SettingValues values) {
-        SettingValues named = withOption(values, Settings.INTERFACE, config.interfaceName());
-        return withOption(named, Settings.PORT, config.tunnelPort());
+        for (Setting<?> option : config.options()) {
+            values = withOption(values, option);
+        }
+        return values;
     }
 
-    private <T> SettingValues withOption(SettingValues values, Setting<T> setting, T running) {
-        return atStart.values().get(setting).equals(running)
-                ? values
-                : values.withValue(setting, running);
+    private <T> SettingValues withOption(SettingValues values, Setting<T> option) {
+        return values.withValue(option, config.get(option));
     }
 }

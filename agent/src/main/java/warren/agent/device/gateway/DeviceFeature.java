@@ -27,6 +27,7 @@ import warren.agent.metrics.Scrape;
 import warren.agent.names.Names;
 import warren.agent.port.PortTable;
 import warren.agent.problem.ProblemCode;
+import warren.agent.setting.Settings;
 import warren.cluster.node.ContainerNetwork;
 import warren.control.ClusterContainer;
 import warren.control.DeviceRef;
@@ -203,7 +204,7 @@ public record DeviceFeature(
     }
 
     private int port() {
-        return core.config().services().devicePort();
+        return core.config().get(Settings.DEVICE_PORT);
     }
 
     private void requireRoom(String name, PublicKey key, ContainerNetwork network)
@@ -374,7 +375,7 @@ public record DeviceFeature(
     private void addMetrics(Scrape scrape) {
         List<Device> all = core.map().get().local().devices();
         scrape.add(DEVICES, all.size());
-        if (core.config().services().metricsPerPeer()) {
+        if (core.config().get(Settings.METRICS_PER_PEER)) {
             all.forEach(device -> addDevice(scrape, device));
         }
     }

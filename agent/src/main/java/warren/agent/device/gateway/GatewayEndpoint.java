@@ -15,6 +15,7 @@ import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.EndpointInput;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.PublicAddresses;
+import warren.agent.setting.Settings;
 import warren.cluster.node.HostPort;
 import warren.control.RefusedException;
 import warren.net.Endpoint;
@@ -31,7 +32,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
         boolean configured = !core.settings().current().endpoints().isEmpty();
         GatewayEndpoint endpoint =
                 text == null
-                        ? choose(map, configured, core.config().services().devicePort())
+                        ? choose(map, configured, core.config().get(Settings.DEVICE_PORT))
                         : given(text, map, core.config());
         EndpointInput.refuseOverlay(endpoint.address, map.cluster());
         try {
@@ -50,7 +51,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
     /// port for devices.
     private static GatewayEndpoint given(String text, NetworkMap map, AgentConfig config)
             throws RefusedException {
-        int port = config.services().devicePort();
+        int port = config.get(Settings.DEVICE_PORT);
         HostPort address = EndpointInput.parse(List.of(text), port).getFirst();
         String use = address.port() == port ? null : otherUse(address, map, config);
         if (use == null) {
@@ -66,7 +67,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
     /// a DNS name or a NAT's address may lead to this node.
     private static @Nullable String otherUse(HostPort address, NetworkMap map, AgentConfig config) {
         int port = address.port();
-        Endpoint webSocket = config.services().webSocket();
+        Endpoint webSocket = config.get(Settings.WEBSOCKET).orElse(null);
         if (port == config.tunnelPort() || map.own().content().endpoints().contains(address)) {
             return "the tunnel between nodes";
         }

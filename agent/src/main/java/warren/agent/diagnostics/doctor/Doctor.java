@@ -26,6 +26,7 @@ import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
+import warren.agent.setting.Settings;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.control.ContainerStatus;
@@ -179,7 +180,7 @@ public record Doctor(
         String entryPoints = String.join(" and ", RestrictedNetworks.entryPointsInUse(now));
         if (!entryPoints.isEmpty()) {
             String reason =
-                    core.config().services().forcesWebSocket()
+                    core.config().get(Settings.TRANSPORT) == Settings.Transport.WEBSOCKET
                             ? "is switched off by `transport = websocket`"
                             : "does not carry the tunnel to " + entryPoints;
             return CheckResult.inconclusive(

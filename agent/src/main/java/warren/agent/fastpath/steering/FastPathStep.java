@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.FastPathMode;
 import warren.agent.container.Container;
 import warren.agent.fastpath.Destination;
 import warren.agent.fastpath.FastPath;
@@ -28,6 +28,7 @@ import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
 import warren.agent.kernel.VxlanDevice;
 import warren.agent.map.NetworkMap;
+import warren.agent.setting.Settings.FastPathMode;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
 import warren.control.FastPathStatus;
@@ -279,7 +280,10 @@ public final class FastPathStep implements Feature {
         conntrack.tableChanged(map, table, inherited);
         report(
                 new FastPathStatus(
-                        mode.toString(), true, next.ports().size(), with.survey.exclusions()));
+                        mode.name().toLowerCase(Locale.ROOT),
+                        true,
+                        next.ports().size(),
+                        with.survey.exclusions()));
     }
 
     private void fail(IOException e) {
@@ -319,7 +323,7 @@ public final class FastPathStep implements Feature {
     }
 
     private FastPathStatus inactive(String reason) {
-        return new FastPathStatus(mode.toString(), false, 0, List.of(reason));
+        return new FastPathStatus(mode.name().toLowerCase(Locale.ROOT), false, 0, List.of(reason));
     }
 
     private void report(FastPathStatus next) {

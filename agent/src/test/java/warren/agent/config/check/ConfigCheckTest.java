@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.config.AgentConfig;
 import warren.agent.port.PortTable;
+import warren.agent.setting.Settings;
 import warren.control.api.Diagnosis;
 import warren.control.api.SettingsReport;
 import warren.control.api.SettingsReport.LineProblem;
@@ -111,7 +112,8 @@ final class ConfigCheckTest {
     void onlyRealChangesArePending() throws IOException {
         Path file = write("serve = 1, 2~relay = 5~proxy = u:old@h~device-port = 51820");
         var running =
-                new RunningSettings(AgentConfig.load(file).withTunnelPort(7000), file, "kernel");
+                new RunningSettings(
+                        AgentConfig.load(file).with(Settings.PORT, 7000), file, "kernel");
         running.protectPassword();
         assertEquals(List.of(), running.findings());
         write("# new~serve = 2, 1~tunnel = auto~port = 8000~proxy = u:new@h~device-port = 51820");

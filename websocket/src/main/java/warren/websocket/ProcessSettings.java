@@ -28,7 +28,7 @@ import warren.tunnel.files.ServiceFiles;
 /// @param entries the entry points to connect to, each under its [Loopback] number and with URLs to
 ///     try in turn
 /// @param secret from which this node derives its token for each entry point
-public record Settings(
+public record ProcessSettings(
         int tunnelPort,
         int relayPort,
         ProbePorts probes,
@@ -50,23 +50,23 @@ public record Settings(
         }
     }
 
-    public Settings {
+    public ProcessSettings {
         entries = Map.copyOf(entries);
     }
 
     /// @throws java.nio.file.NoSuchFileException if the file is missing, which tells the process to
     ///     stop
-    public static Settings load(Path directory) throws IOException {
+    public static ProcessSettings load(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         return parse(Files.readString(file), file);
     }
 
     /// @param file the source of the text, for error messages
-    static Settings parse(String text, Path file) throws IOException {
+    static ProcessSettings parse(String text, Path file) throws IOException {
         Properties all = new Properties();
         try {
             all.load(new StringReader(text));
-            return new Settings(
+            return new ProcessSettings(
                     Integer.parseInt(required(all, "tunnel-port")),
                     Integer.parseInt(required(all, "relay-port")),
                     probes(all),
