@@ -34,7 +34,7 @@ public record AccessFeature(LiveMap map, PacketFilter filter, GrantExchange gran
     /// The Docker integration reports its own containers, whose rules it can find again.
     private List<Diagnosis> lostRules() {
         return map.get().local().containers().stream()
-                .filter(it -> it.rulePending() && it.namespace() != null)
+                .filter(it -> it.rulePending() && !it.isDocker())
                 .map(PendingRule::describe)
                 .toList();
     }

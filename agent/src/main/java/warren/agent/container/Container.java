@@ -81,7 +81,7 @@ public record Container(
     /// The path at which to open its namespace now. Unlike [#netns], it also works if Docker has
     /// its own mount namespace. Do not store it.
     public Path namespacePath() {
-        return namespace == null ? SandboxPaths.resolve(netns) : netns;
+        return isDocker() ? SandboxPaths.resolve(netns) : netns;
     }
 
     /// Fails if the path now names another namespace, because the kernel reuses process IDs.
@@ -121,13 +121,18 @@ public record Container(
         return isUnnamed() ? Readiness.STARTING : names.availability().readiness();
     }
 
+    /// Whether Docker has attached the container, and so moves its interface.
+    public boolean isDocker() {
+        return namespace == null;
+    }
+
     public boolean isCni() {
         return name.startsWith(CNI_PREFIX);
     }
 
     /// Whether Docker has attached it and has not yet reported its name.
     public boolean isUnnamed() {
-        return namespace == null && title().equals(name);
+        return isDocker() && title().equals(name);
     }
 
     /// This container with the rule that its engine has revealed. A known restriction is final, so

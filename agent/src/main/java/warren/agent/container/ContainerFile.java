@@ -8,50 +8,35 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
-import warren.control.MalformedJsonException;
+import warren.agent.store.StateFile;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 
 /// `containers.json`: the attached containers, so that a restarted agent can adopt them. Each entry
-/// repeats the container's rule, in case the [RuleFile] is lost. Confined to the reconcile loop.
-public record ContainerFile(StateDirectory directory) {
+/// repeats the container's rule, in case the [RuleFile] is lost.
+public final class ContainerFile {
+    private ContainerFile() {}
 
-    public List<Container> load() throws IOException {
-        byte[] file = directory.read(NodeFiles.CONTAINERS);
-        if (file == null) {
-            return List.of();
-        }
-        try {
-            return parse(file);
-        } catch (IllegalArgumentException e) {
-            throw new IOException(
-                    "cannot use " + directory.path(NodeFiles.CONTAINERS) + ": " + e.getMessage(),
-                    e);
-        }
+    public static List<Container> load(StateDirectory directory) throws IOException {
+        return directory.read(NodeFiles.CONTAINERS, ContainerFile::parse, List.of());
     }
 
     /// @throws IllegalArgumentException saying what is wrong
     static List<Container> parse(byte[] file) {
-        try {
-            JsonNode all = JsonMapper.shared().readTree(file);
-            if (!all.isArray()) { // an empty file too: reading it as none would free addresses
-                throw new IllegalArgumentException("not a list of containers");
-            }
-            return all.valueStream().map(ContainerFile::container).toList();
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException(MalformedJsonException.of(e).getMessage(), e);
-        }
+        return StateFile.parseJson(file, ContainerFile::containers);
     }
 
-    void save(Collection<Container> containers) throws IOException {
-        directory.write(NodeFiles.CONTAINERS, encode(containers));
+    private static List<Container> containers(JsonNode all) {
+        if (!all.isArray()) { // an empty file too: reading it as none would free addresses
+            throw new IllegalArgumentException("not a list of containers");
+        }
+        return all.valueStream().map(ContainerFile::container).toList();
     }
 
     static byte[] encode(Collection<Container> containers) {

@@ -52,8 +52,17 @@ public final class ContainerRecovery {
     ///
     /// @throws ProblemException if containers are connected that neither file lists
     public void run(Kernel kernel) throws IOException {
-        AddressPlan plan = savedPlan();
-        List<Container> containers = readable(directory);
+        AddressPlan plan =
+                directory.readIfIntact(
+                        NodeFiles.ADDRESSES,
+                        it ->
+                                AddressPlan.parse(
+                                        it,
+                                        node.cluster().network(),
+                                        node.identity().id(),
+                                        random));
+        List<Container> containers =
+                directory.readIfIntact(NodeFiles.CONTAINERS, ContainerFile::parse);
         if (containers == null) {
             containers = recoverContainers(kernel.snapshot(), plan);
         }
@@ -73,22 +82,10 @@ public final class ContainerRecovery {
 
     /// Whether `rules.json` is damaged and has no usable copy. A missing file is normal.
     private boolean areRulesLost() throws IOException {
-        byte[] file = directory.read(NodeFiles.RULES);
-        return file != null
-                && !isIntact(file)
-                && !isIntact(backup.directory().read(NodeFiles.RULES));
-    }
 
-    private static boolean isIntact(byte @Nullable [] rules) {
-        if (rules == null) {
-            return false;
-        }
-        try {
-            var _ = RuleFile.parse(rules);
-            return true;
-        } catch (IllegalArgumentException _) {
-            return false;
-        }
+        return directory.read(NodeFiles.RULES) != null
+                && directory.readIfIntact(NodeFiles.RULES, RuleFile::parse) == null
+                && backup.directory().readIfIntact(NodeFiles.RULES, RuleFile::parse) == null;
     }
 
     /// Closes each container whose entry has no rule, because an older version may have written the
@@ -110,29 +107,6 @@ public final class ContainerRecovery {
         return !node.own().content().claims().isEmpty();
     }
 
-    /// Null if the file is missing or damaged.
-    private @Nullable AddressPlan savedPlan() throws IOException {
-        byte[] file = directory.read(NodeFiles.ADDRESSES);
-        try {
-            return file == null
-                    ? null
-                    : AddressPlan.parse(
-                            file, node.cluster().network(), node.identity().id(), random);
-        } catch (IllegalArgumentException _) {
-            return null;
-        }
-    }
-
-    /// Null if the file is missing or damaged.
-    private static @Nullable List<Container> readable(StateDirectory from) throws IOException {
-        byte[] file = from.read(NodeFiles.CONTAINERS);
-        try {
-            return file == null ? null : ContainerFile.parse(file);
-        } catch (IllegalArgumentException _) {
-            return null;
-        }
-    }
-
     private List<Container> recoverContainers(Snapshot snapshot, @Nullable AddressPlan plan)
             throws IOException {
         List<Link> links = snapshot.links().stream().filter(NodeNetwork::isContainerLink).toList();
@@ -140,7 +114,10 @@ public final class ContainerRecovery {
         boolean missing = directory.read(NodeFiles.CONTAINERS) == null;
         // An older release does not update the copy, so it may have too many or too few entries.
         List<Container> connected =
-                Objects.requireNonNullElse(readable(backup.directory()), List.<Container>of())
+                Objects.requireNonNullElse(
+                                backup.directory()
+                                        .readIfIntact(NodeFiles.CONTAINERS, ContainerFile::parse),
+                                List.<Container>of())
                         .stream()
                         .filter(it -> names.contains(it.hostInterface()))
                         .toList();

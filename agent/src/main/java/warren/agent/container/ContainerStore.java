@@ -21,7 +21,7 @@ import warren.cluster.node.OverlayNetwork;
 /// the reconcile loop.
 final class ContainerStore {
     private final StateDirectory directory;
-    private final ContainerFile file;
+
     private final RuleFile rules;
 
     /// Whether the containers' files may differ from memory.
@@ -32,13 +32,13 @@ final class ContainerStore {
 
     ContainerStore(StateDirectory directory, RuleFile rules) {
         this.directory = directory;
-        this.file = new ContainerFile(directory);
+
         this.rules = rules;
     }
 
     List<Container> loadContainers() throws IOException {
         List<Container> all = new ArrayList<>();
-        for (Container saved : file.load()) {
+        for (Container saved : ContainerFile.load(directory)) {
             all.add(rules.complete(saved));
             // One of the two files lacks the rule. The first full pass adds it.
             containersUnsaved |= !Objects.equals(saved.rule(), rules.get(saved.name()));
@@ -48,18 +48,13 @@ final class ContainerStore {
 
     AddressPlan loadPlan(OverlayNetwork network, NodeId self, RandomGenerator random)
             throws IOException {
-        byte[] saved = directory.read(NodeFiles.ADDRESSES);
-        try {
-            AddressPlan plan =
-                    saved == null
-                            ? new AddressPlan(network, self, random)
-                            : AddressPlan.parse(saved, network, self, random);
-            savedPlan = plan.toBytes();
-            return plan;
-        } catch (IllegalArgumentException e) {
-            throw new IOException(
-                    "cannot use " + directory.path(NodeFiles.ADDRESSES) + ": " + e.getMessage(), e);
-        }
+        AddressPlan plan =
+                directory.read(
+                        NodeFiles.ADDRESSES,
+                        it -> AddressPlan.parse(it, network, self, random),
+                        new AddressPlan(network, self, random));
+        savedPlan = plan.toBytes();
+        return plan;
     }
 
     void containersChanged() {
@@ -74,7 +69,7 @@ final class ContainerStore {
         if (containersUnsaved) {
             List<Container> all = List.copyOf(attached.values());
             rules.update(all);
-            file.save(all);
+            directory.write(NodeFiles.CONTAINERS, ContainerFile.encode(all));
             containersUnsaved = false;
         }
         byte[] addresses = plan.toBytes();

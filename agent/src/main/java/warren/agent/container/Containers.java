@@ -119,7 +119,7 @@ public final class Containers {
     /// address.
     public void setRule(String name, @Nullable AccessRule rule) throws IOException {
         Container present = attached.get(name);
-        if (present != null && present.namespace() == null && rule == null) {
+        if (present != null && present.isDocker() && rule == null) {
             return; // a repeated request of an engine whose rules come from [#settleRules]
         }
         if (present != null && !Objects.equals(present.rule(), rule)) {
@@ -546,7 +546,7 @@ public final class Containers {
                 store.containersChanged();
             }
             releaseUnattached(names);
-            leases.remember(detached.stream().filter(it -> it.namespace() == null).toList());
+            leases.remember(detached.stream().filter(it -> it.isDocker()).toList());
         }
     }
 
@@ -572,9 +572,7 @@ public final class Containers {
             }
         }
         removeLinks(gone.stream().map(Container::name).toList());
-        gone.stream()
-                .filter(it -> it.namespace() == null)
-                .forEach(it -> unlinked.put(it.name(), it));
+        gone.stream().filter(it -> it.isDocker()).forEach(it -> unlinked.put(it.name(), it));
         Set<String> links = Set.copyOf(present);
         for (Container container : attached.values()) {
             if (!links.contains(container.hostInterface())) {

@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.container;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
+import warren.agent.store.StateFile;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
@@ -21,27 +18,28 @@ import warren.net.IpAddress;
 /// `leases.json`: the most recent leases, oldest first. They are only hints, so a failure to read
 /// or write them stops nothing. Confined to the reconcile loop.
 final class Leases {
-    private static final Logger LOG = System.getLogger(Leases.class.getName());
     private static final int LIMIT = 1024;
 
-    private final StateDirectory directory;
+    private final StateFile<List<Lease>> file;
     private final OverlayNetwork network;
     private final List<Lease> leases = new ArrayList<>();
 
     Leases(StateDirectory directory, OverlayNetwork network) {
-        this.directory = directory;
+        this.file =
+                new StateFile<>(
+                        directory,
+                        NodeFiles.LEASES,
+                        List.of(),
+                        it -> StateFile.parseJson(it, Leases::read),
+                        Leases::encode);
         this.network = network;
-        try {
-            byte[] saved = directory.read(NodeFiles.LEASES);
-            if (saved != null) {
-                for (var each : JsonMapper.shared().readTree(saved).properties()) {
-                    IpAddress address = IpAddress.parse(each.getKey());
-                    leases.add(new Lease(address, each.getValue().stringValue("")));
-                }
-            }
-        } catch (IOException | JacksonException | IllegalArgumentException e) {
-            LOG.log(Level.WARNING, "cannot read address leases reason={0}", e.getMessage());
-        }
+        leases.addAll(file.loadOrEmpty());
+    }
+
+    private static List<Lease> read(JsonNode all) {
+        return all.propertyStream()
+                .map(it -> new Lease(IpAddress.parse(it.getKey()), it.getValue().stringValue("")))
+                .toList();
     }
 
     List<Lease> all() {
@@ -56,7 +54,7 @@ final class Leases {
     void remember(List<Container> containers) {
         if (!containers.isEmpty()) {
             containers.forEach(this::add);
-            save();
+            file.trySave(all());
         }
     }
 
@@ -73,13 +71,9 @@ final class Leases {
         }
     }
 
-    private void save() {
-        Map<String, String> json = new LinkedHashMap<>();
-        leases.forEach(lease -> json.put(lease.address().toString(), lease.owner()));
-        try {
-            directory.write(NodeFiles.LEASES, JsonMapper.shared().writeValueAsBytes(json));
-        } catch (IOException e) {
-            LOG.log(Level.WARNING, "cannot save address leases reason={0}", e.getMessage());
-        }
+    private static byte[] encode(List<Lease> leases) {
+        ObjectNode all = JsonMapper.shared().createObjectNode();
+        leases.forEach(it -> all.put(it.address().toString(), it.owner()));
+        return JsonMapper.shared().writeValueAsBytes(all);
     }
 }

@@ -37,7 +37,7 @@ public enum LinkFault {
         if (container.isCni() || container.isUnnamed()) {
             return problem.fix("restart the container");
         }
-        return container.namespace() == null
+        return container.isDocker()
                 ? problem.fix(
                         "restart the container on its node",
                         "docker restart " + ShellText.quote(container.title()))

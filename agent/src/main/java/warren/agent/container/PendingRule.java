@@ -10,7 +10,7 @@ public final class PendingRule {
     private PendingRule() {}
 
     public static Diagnosis describe(Container container) {
-        return container.namespace() == null
+        return container.isDocker()
                 ? uninspected(container, null)
                 : closed(container)
                         .because(

@@ -5,48 +5,59 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
-import warren.control.MalformedJsonException;
+import warren.agent.store.StateFile;
 
 /// `rules.json`: the access rules, by the name under which a container's address is allocated. The
 /// copies in `containers.json` cannot replace this file, because Docker gives a rule before the
 /// container is attached, and an older version drops the copies. A pending rule is stored as
 /// `none`, so that an older version keeps the container closed. Confined to the reconcile loop.
-final class RuleFile {
-    private final StateDirectory directory;
+public final class RuleFile {
+    private final StateFile<Map<String, AccessRule>> file;
     private Map<String, AccessRule> rules;
-
-    /// Whether the last write failed, so that the file may hold either version.
-    private boolean uncertain;
 
     /// [ContainerRecovery] must have checked the file.
     RuleFile(StateDirectory directory) throws IOException {
-        this.directory = directory;
-        byte[] file = directory.read(NodeFiles.RULES);
-        this.rules = file == null ? Map.of() : parse(file);
+        this.file =
+                new StateFile<>(
+                        directory,
+                        NodeFiles.RULES,
+                        Map.of(),
+                        RuleFile::parse,
+                        it -> JsonMapper.shared().writeValueAsBytes(texts(it)));
+        this.rules = file.load();
     }
 
     /// @throws IllegalArgumentException saying what is wrong
     static Map<String, AccessRule> parse(byte[] file) {
-        try {
-            JsonNode all = JsonMapper.shared().readTree(file);
-            if (!all.isObject()) {
-                throw new IllegalArgumentException("not a table of rules");
-            }
-            Map<String, AccessRule> rules = new TreeMap<>();
-            all.forEachEntry(
-                    (name, text) -> rules.put(name, AccessRule.parse(text.stringValue(""))));
-            return rules;
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException(MalformedJsonException.of(e).getMessage(), e);
+        return StateFile.parseJson(file, it -> table(it, RuleFile::rule));
+    }
+
+    /// Reads a JSON object whose values all have one type.
+    public static <T> Map<String, T> table(JsonNode all, Function<JsonNode, T> value) {
+        if (!all.isObject()) {
+            throw new IllegalArgumentException("not a table of rules");
         }
+        Map<String, T> table = new TreeMap<>();
+        all.forEachEntry((name, each) -> table.put(name, value.apply(each)));
+        return table;
+    }
+
+    public static AccessRule rule(JsonNode text) {
+        return AccessRule.parse(text.stringValue(""));
+    }
+
+    public static ObjectNode texts(Map<String, AccessRule> rules) {
+        ObjectNode all = JsonMapper.shared().createObjectNode();
+        rules.forEach((name, rule) -> all.put(name, rule.toString()));
+        return all;
     }
 
     @Nullable AccessRule get(String name) {
@@ -79,18 +90,7 @@ final class RuleFile {
     }
 
     private void save(Map<String, AccessRule> next) throws IOException {
-        if (!uncertain && next.equals(rules)) {
-            return;
-        }
-        uncertain = true;
-        if (next.isEmpty()) {
-            directory.delete(NodeFiles.RULES);
-        } else {
-            ObjectNode all = JsonMapper.shared().createObjectNode();
-            next.forEach((name, rule) -> all.put(name, rule.toString()));
-            directory.write(NodeFiles.RULES, JsonMapper.shared().writeValueAsBytes(all));
-        }
+        file.save(next);
         rules = next;
-        uncertain = false;
     }
 }

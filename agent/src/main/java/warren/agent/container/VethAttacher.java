@@ -75,7 +75,7 @@ public final class VethAttacher implements Attacher {
     public void attach(
             Container container, IpAddress ipv6, List<IpPrefix> network, boolean internal, int mtu)
             throws IOException {
-        if (container.namespace() == null) {
+        if (container.isDocker()) {
             detach(container);
             host.linkAdd(pair(container, null, mtu));
             return;
@@ -208,7 +208,7 @@ public final class VethAttacher implements Attacher {
 
     @Override
     public boolean isAlive(Container container) throws IOException {
-        if (container.namespace() == null) {
+        if (container.isDocker()) {
             return host.link(container.hostInterface()) != null;
         }
         try (NetworkNamespace namespace = NetworkNamespace.open(container.netns())) {

@@ -151,7 +151,7 @@ final class ContainerResolvers {
             if (id != null) {
                 lastSeen.put(container.name(), id);
                 wanted.computeIfAbsent(id, _ -> new ArrayList<>()).add(container);
-            } else if (container.namespace() == null) {
+            } else if (container.isDocker()) {
                 missing.add(container);
             }
         }

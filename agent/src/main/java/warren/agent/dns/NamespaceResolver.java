@@ -45,7 +45,7 @@ final class NamespaceResolver implements Closeable {
         try (NetworkNamespace namespace = sockets.openNamespace()) {
             enableLoopback(namespace);
             boolean isDocker =
-                    attachments.getFirst().namespace() == null
+                    attachments.getFirst().isDocker()
                             || namespace.run(NamespaceResolver::hasDockerSocket);
             this.docker = isDocker ? new DockerUpstream(shared.poller(), () -> sockets) : null;
             Upstream upstream = docker == null ? host : docker;

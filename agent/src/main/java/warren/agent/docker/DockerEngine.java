@@ -234,7 +234,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
     public List<Diagnosis> markerProblems(List<Container> attached) {
         Path marker = files.directory().path(NodeFiles.DOCKER);
         // Only Docker attaches containers without identifying their namespace.
-        if (attached.stream().noneMatch(it -> it.namespace() == null) || Files.exists(marker)) {
+        if (attached.stream().noneMatch(it -> it.isDocker()) || Files.exists(marker)) {
             return List.of();
         }
         return List.of(DockerProblems.markerMissing(marker));

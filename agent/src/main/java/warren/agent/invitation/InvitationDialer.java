@@ -16,7 +16,7 @@ import warren.agent.host.Host;
 import warren.agent.join.JoinDialer;
 import warren.agent.map.EndpointInput;
 import warren.agent.store.NodeFiles;
-import warren.agent.store.StateDirectory;
+import warren.agent.store.StateFile;
 import warren.cluster.join.InvitationId;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeId;
@@ -54,24 +54,22 @@ public final class InvitationDialer {
     private final Host host;
     private final Holders holders;
     private final Members members;
+    private final StateFile<Map<InvitationId, HostPort>> file;
     private final Map<InvitationId, Dial> dials = new LinkedHashMap<>();
 
-    public InvitationDialer(NodeCore core, Holders holders, Members members) throws IOException {
+    public InvitationDialer(NodeCore core, Holders holders, Members members) {
         this.core = core;
         this.host = core.host();
         this.holders = holders;
         this.members = members;
-        byte[] file = core.files().directory().read(NodeFiles.INVITATION_DIALS);
-        try {
-            if (file != null) {
-                DialsFile.parse(file).forEach((id, target) -> dials.put(id, new Dial(id, target)));
-            }
-        } catch (IllegalArgumentException e) {
-            LOG.log(
-                    Level.WARNING,
-                    "existing invitations no longer dial reason={0}",
-                    e.getMessage());
-        }
+        this.file =
+                new StateFile<>(
+                        core.files().directory(),
+                        NodeFiles.INVITATION_DIALS,
+                        Map.of(),
+                        DialsFile::parse,
+                        DialsFile::encode);
+        file.loadOrEmpty().forEach((id, target) -> dials.put(id, new Dial(id, target)));
     }
 
     /// Validates the value of `--dial`. The default port is this node's join port.
@@ -91,7 +89,7 @@ public final class InvitationDialer {
     synchronized void add(InvitationId id, HostPort target) throws IOException {
         Map<InvitationId, HostPort> next = targets();
         next.put(id, target);
-        save(next);
+        file.save(next);
         dials.put(id, new Dial(id, target));
     }
 
@@ -108,7 +106,7 @@ public final class InvitationDialer {
         }
         if (dials.size() < before) {
             try {
-                save(targets());
+                file.save(targets());
             } catch (IOException e) { // after a restart, these dials only end once more
                 LOG.log(Level.DEBUG, "dials not saved reason={0}", e.getMessage());
             }
@@ -125,15 +123,6 @@ public final class InvitationDialer {
         Map<InvitationId, HostPort> targets = new LinkedHashMap<>();
         dials.forEach((id, dial) -> targets.put(id, dial.target));
         return targets;
-    }
-
-    private void save(Map<InvitationId, HostPort> targets) throws IOException {
-        StateDirectory directory = core.files().directory();
-        if (targets.isEmpty()) {
-            directory.delete(NodeFiles.INVITATION_DIALS);
-        } else {
-            directory.write(NodeFiles.INVITATION_DIALS, DialsFile.encode(targets));
-        }
     }
 
     /// The fields that are not volatile belong to the thread that has set `running`.

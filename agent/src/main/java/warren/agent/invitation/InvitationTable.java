@@ -2,8 +2,6 @@
 package warren.agent.invitation;
 
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
+import warren.agent.store.StateFile;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.Redemption;
 import warren.cluster.node.NodeId;
@@ -23,7 +22,6 @@ import warren.control.RefusedException;
 
 /// The issued invitations and their expiry, backed by the `invitations` file. Not thread-safe.
 final class InvitationTable {
-    private static final Logger LOG = System.getLogger(InvitationTable.class.getName());
 
     /// At this limit, the oldest entry that is no longer open is dropped.
     private static final int MAX_ENTRIES = 1000;
@@ -32,31 +30,23 @@ final class InvitationTable {
     private static final long RETENTION_SECONDS = Duration.ofDays(30).toSeconds();
 
     private final Host host;
-    private final StateDirectory directory;
-    private final NodeId issuer;
+    private final StateFile<List<IssuedInvitation>> file;
 
     /// Expiry on the monotonic clock, which still applies if the wall clock goes back.
     private final Map<InvitationId, Long> deadlines = new HashMap<>();
 
-    private List<IssuedInvitation> entries = List.of();
-    private List<IssuedInvitation> saved;
+    private List<IssuedInvitation> entries;
 
-    InvitationTable(Host host, StateDirectory directory, NodeId issuer) throws IOException {
+    InvitationTable(Host host, StateDirectory directory, NodeId issuer) {
         this.host = host;
-        this.directory = directory;
-        this.issuer = issuer;
-        byte[] file = directory.read(NodeFiles.INVITATIONS);
-        try {
-            if (file != null) {
-                entries = InvitationsFile.parse(issuer, file);
-            }
-        } catch (IllegalArgumentException e) {
-            LOG.log(
-                    Level.WARNING,
-                    "existing invitations no longer work reason={0}",
-                    e.getMessage());
-        }
-        saved = entries;
+        this.file =
+                new StateFile<>(
+                        directory,
+                        NodeFiles.INVITATIONS,
+                        List.of(),
+                        it -> InvitationsFile.parse(issuer, it),
+                        it -> InvitationsFile.encode(issuer, it));
+        this.entries = file.loadOrEmpty();
         entries.forEach(this::startTimer);
     }
 
@@ -95,13 +85,7 @@ final class InvitationTable {
                         .filter(it -> now - it.expires() < RETENTION_SECONDS)
                         .map(it -> closeIfDue(it, now, evictions))
                         .toList();
-        if (!entries.equals(saved)) {
-            try {
-                save(entries);
-            } catch (IOException e) { // `status` reports the disk, and the next call tries again
-                LOG.log(Level.DEBUG, "invitations not saved reason={0}", e.getMessage());
-            }
-        }
+        file.trySave(entries);
     }
 
     private IssuedInvitation closeIfDue(IssuedInvitation entry, long now, long evictions) {
@@ -121,9 +105,9 @@ final class InvitationTable {
     }
 
     private void save(List<IssuedInvitation> next) throws IOException {
-        directory.write(NodeFiles.INVITATIONS, InvitationsFile.encode(issuer, next));
+        file.save(next);
         entries = next;
-        saved = next;
+
         deadlines.keySet().retainAll(Set.copyOf(next.stream().map(IssuedInvitation::id).toList()));
     }
 }

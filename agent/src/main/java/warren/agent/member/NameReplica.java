@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.member;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,22 +10,24 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.Loop;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.StateFile;
 import warren.cluster.gossip.Gossip;
+import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.store.NamesFile;
 
 /// This node's copy of the cluster's container names, in gossip and on disk. The file lets a
 /// restarted agent answer before it hears a peer. Peers replace whatever is lost, so no failure
 /// here stops the node. Public methods may be called from any thread; the others run on the gossip
 /// loop.
 public final class NameReplica {
-    private static final Logger LOG = System.getLogger(NameReplica.class.getName());
     private static final long SAVE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Host host;
     private final Loop loop;
     private final Gossip gossip;
-    private final NodeFiles files;
+    private final StateFile<List<NamePage>> file;
     private long minRecordSequence;
     private @Nullable Collection<NamedAddress> unpublished;
     private boolean outdated;
@@ -43,7 +42,13 @@ public final class NameReplica {
         this.host = host;
         this.loop = loop;
         this.gossip = gossip;
-        this.files = files;
+        this.file =
+                new StateFile<>(
+                        files.directory(),
+                        NodeFiles.NAMES,
+                        List.of(),
+                        NamesFile::parse,
+                        NamesFile::encode);
     }
 
     /// The names that each other node publishes, replaced at each change. Whether it owns their
@@ -93,11 +98,7 @@ public final class NameReplica {
     }
 
     void restore() {
-        try {
-            gossip.restoreNames(files.names());
-        } catch (IOException | IllegalArgumentException e) {
-            LOG.log(Level.WARNING, "saved names ignored reason={0}", e.getMessage());
-        }
+        gossip.restoreNames(file.loadOrEmpty());
         unsaved = false;
         outdated = true;
         refresh();
@@ -132,13 +133,6 @@ public final class NameReplica {
     }
 
     void save() {
-        try {
-            if (unsaved) {
-                files.saveNames(gossip.namePages());
-                unsaved = false;
-            }
-        } catch (IOException e) {
-            LOG.log(Level.DEBUG, "names not saved reason={0}", e.getMessage());
-        }
+        unsaved = unsaved && !file.trySave(gossip.namePages());
     }
 }

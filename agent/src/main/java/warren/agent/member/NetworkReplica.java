@@ -157,7 +157,7 @@ public final class NetworkReplica {
         try {
             gossip.restoreNetworks(files.networks(), host.nanoTime());
             stored = files.hasNetworks();
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException e) {
             LOG.log(Level.WARNING, "saved networks ignored reason={0}", e.getMessage());
         }
         saved = gossip.networks();

@@ -155,7 +155,7 @@ public final class Migration {
     private void checkUnchangedFormats() throws IOException {
         parse(NodeFiles.TUNNEL_KEY, NodeFiles::tunnelKey).destroy();
         var _ = parse(NodeFiles.SETTINGS, NodeSettings::parse);
-        var _ = new ContainerFile(directory).load();
+        var _ = ContainerFile.load(directory);
     }
 
     private void backUp() throws IOException {

@@ -33,8 +33,7 @@ record Scope(List<Network> networks, boolean hasIpv6) {
             @Nullable IpAddress address) {
         static Network of(OverlayNetwork overlay, Container client) {
             ContainerNetwork own = overlay.around(client.address());
-            return new Network(
-                    own::equals, client.names(), client.namespace() == null, client.address());
+            return new Network(own::equals, client.names(), client.isDocker(), client.address());
         }
 
         private Match match(NameTable table, String name, boolean withNodes) {

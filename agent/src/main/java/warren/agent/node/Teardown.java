@@ -42,7 +42,7 @@ public final class Teardown {
     }
 
     private static void removeContainerRules(NodeFiles files) throws IOException {
-        for (Container container : new ContainerFile(files.directory()).load()) {
+        for (Container container : ContainerFile.load(files.directory())) {
             try (NetworkNamespace namespace = container.openNamespaceIfPresent()) {
                 if (namespace != null) { // otherwise the rules went with the namespace
                     ContainerDnsRules.remove(namespace);

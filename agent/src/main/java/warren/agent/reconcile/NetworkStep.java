@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +13,9 @@ import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.map.LocalNetworks;
 import warren.agent.map.LocalState;
-import warren.cluster.network.NetworkEntry;
+import warren.agent.store.NodeFiles;
+import warren.agent.store.StateFile;
+import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.OverlayNetwork;
@@ -28,7 +27,6 @@ import warren.net.IpPrefix;
 /// of them its container is on, so each node disconnects the subnet if its own network has lost.
 /// Confined to the reconcile loop, except for the findings.
 public final class NetworkStep implements Feature {
-    private static final Logger LOG = System.getLogger(NetworkStep.class.getName());
 
     private final NodeCore core;
     private final OverlayNetwork overlay;
@@ -36,21 +34,26 @@ public final class NetworkStep implements Feature {
     /// By the number of the subnet.
     private final Map<Integer, Definition> used = new TreeMap<>();
 
-    private List<Definition> saved;
+    private final StateFile<List<Definition>> file;
 
     public NetworkStep(NodeCore core) {
         this.core = core;
         this.overlay = core.cluster().network();
-        try {
-            for (NetworkEntry entry : core.files().usedNetworks()) {
-                if (entry instanceof Definition network) {
-                    used.put(network.subnet(), network);
-                }
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            LOG.log(Level.WARNING, "saved use of subnets ignored reason={0}", e.getMessage());
-        }
-        saved = List.copyOf(used.values());
+        this.file =
+                new StateFile<>(
+                        core.files().directory(),
+                        NodeFiles.USED_NETWORKS,
+                        List.of(),
+                        NetworkStep::parse,
+                        NetworkCodec::toFile);
+        file.loadOrEmpty().forEach(it -> used.put(it.subnet(), it));
+    }
+
+    private static List<Definition> parse(byte[] file) {
+        return NetworkCodec.parseFile(file).stream()
+                .filter(Definition.class::isInstance)
+                .map(Definition.class::cast)
+                .toList();
     }
 
     @Override
@@ -70,7 +73,7 @@ public final class NetworkStep implements Feature {
     void publish() {
         NetworkTable table = core.gossip().networks().table();
         update(table);
-        save();
+        file.trySave(List.copyOf(used.values()));
         List<IpPrefix> internal = new ArrayList<>();
         List<LocalNetworks.Displaced> displaced = new ArrayList<>();
         for (Definition network : used.values()) {
@@ -109,19 +112,6 @@ public final class NetworkStep implements Feature {
                 used.merge(
                         subnet, owner, (old, next) -> old.name().equals(next.name()) ? next : old);
             }
-        }
-    }
-
-    /// After a failure, `status` reports the state directory and the next pass tries again.
-    private void save() {
-        List<Definition> now = List.copyOf(used.values());
-        try {
-            if (!now.equals(saved)) {
-                core.files().saveUsedNetworks(now);
-                saved = now;
-            }
-        } catch (IOException e) {
-            LOG.log(Level.DEBUG, "use of subnets not saved reason={0}", e.getMessage());
         }
     }
 }

@@ -1,22 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.stable;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.firewall.StableRules;
 import warren.agent.store.StateDirectory;
+import warren.agent.store.StateFile;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 
@@ -24,7 +21,6 @@ import warren.net.IpAddress;
 /// keeps them current. Like the clients, the file lasts until a reboot. No failure here stops the
 /// agent. Any thread may call [#entries]; the other methods are confined to the loop `stable`.
 final class StableFile {
-    private static final Logger LOG = System.getLogger(StableFile.class.getName());
     private static final String NAME = "stable-addresses.json";
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -33,24 +29,15 @@ final class StableFile {
 
     record Rule(IpAddress address, List<IpAddress> replicas) {}
 
-    private final StateDirectory directory;
+    private final StateFile<List<Entry>> file;
     private volatile List<Entry> entries;
-    private boolean unsaved;
+
     private @Nullable Long failedNanos;
 
     StableFile(StateDirectory directory) {
-        this.directory = directory;
-        this.entries = load(directory);
-    }
-
-    private static List<Entry> load(StateDirectory directory) {
-        try {
-            byte[] file = directory.read(NAME);
-            return file == null ? List.of() : parse(file);
-        } catch (IOException | IllegalArgumentException e) {
-            LOG.log(Level.WARNING, "saved stable addresses ignored reason={0}", e.getMessage());
-            return List.of();
-        }
+        this.file =
+                new StateFile<>(directory, NAME, List.of(), StableFile::parse, StableFile::encode);
+        this.entries = file.loadOrEmpty();
     }
 
     List<Entry> entries() {
@@ -58,34 +45,20 @@ final class StableFile {
     }
 
     void set(List<Entry> next) {
-        unsaved |= !next.equals(entries);
+
         entries = next;
     }
 
     /// Writes the entries if they have changed, unless a write has just failed.
     void flush(long nowNanos) {
-        if (!unsaved || (failedNanos != null && nowNanos - failedNanos < RETRY_NANOS)) {
-            return;
-        }
-        try {
-            directory.write(NAME, encode(entries));
-            unsaved = false;
-            failedNanos = null;
-        } catch (IOException e) {
-            if (failedNanos == null) {
-                LOG.log(Level.WARNING, "stable addresses not saved reason={0}", e.getMessage());
-            }
-            failedNanos = nowNanos;
+        if (failedNanos == null || nowNanos - failedNanos >= RETRY_NANOS) {
+            failedNanos = file.trySave(entries) ? null : (Long) nowNanos;
         }
     }
 
     /// @throws IllegalArgumentException if the file is malformed
     static List<Entry> parse(byte[] file) {
-        try {
-            return JsonMapper.shared().readTree(file).valueStream().map(StableFile::entry).toList();
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
+        return StateFile.parseJson(file, all -> all.valueStream().map(StableFile::entry).toList());
     }
 
     private static Entry entry(JsonNode tree) {

@@ -4,15 +4,11 @@ package warren.agent.store;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.network.NetworkCodec;
@@ -23,13 +19,10 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NamePage;
-import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
-import warren.cluster.store.NamesFile;
 import warren.cluster.store.NewerFormatException;
 import warren.cluster.store.PendingPeer;
 import warren.cluster.store.PendingPeersFile;
@@ -38,7 +31,6 @@ import warren.control.api.Diagnosis;
 import warren.control.api.ProblemException;
 import warren.control.api.Remedy;
 import warren.net.PrivateKey;
-import warren.net.PublicKey;
 import warren.tunnel.files.TimestampFiles;
 
 /// The files of a node that belongs to a cluster. `records` is written last and shows that the
@@ -108,11 +100,11 @@ public final class NodeFiles {
     public static final String SETTINGS = "node.json";
     public static final String RECORDS = "records";
     public static final String ABSENCES = "absences";
-    private static final String NAMES = "names";
+    public static final String NAMES = "names";
     private static final String NETWORKS = "networks";
-    private static final String USED_NETWORKS = "used-networks";
+    public static final String USED_NETWORKS = "used-networks";
     public static final String ADDRESSES = "addresses";
-    private static final String KEY_OWNERS = "key-owners";
+    public static final String KEY_OWNERS = "key-owners";
     public static final String CONTAINERS = "containers.json";
     public static final String DEVICES = "devices.json";
     public static final String DEVICE_ENDPOINTS = "device-endpoints";
@@ -129,8 +121,6 @@ public final class NodeFiles {
     private static final String ALLOW_OVERLAP = "allow-overlap";
     private static final String PENDING_PEERS = "pending-peers";
     private static final String FLAT_OVERLAY = "flat-overlay";
-
-    private static final Logger LOG = System.getLogger(NodeFiles.class.getName());
 
     /// 32 bytes in base64, and a newline.
     private static final int KEY_LINE_LENGTH = 45;
@@ -324,33 +314,8 @@ public final class NodeFiles {
                 StateFiles.secrets(new StateFiles.SecretsFile(cluster, epochs, evictions)));
     }
 
-    /// @throws IllegalArgumentException if the file is damaged
-    public List<NamePage> names() throws IOException {
-        byte[] file = directory.read(NAMES);
-        return file == null ? List.of() : NamesFile.parse(file);
-    }
-
-    public void saveNames(List<NamePage> pages) throws IOException {
-        directory.write(NAMES, NamesFile.encode(pages));
-    }
-
-    /// @throws IllegalArgumentException if the file is damaged
     public List<NetworkEntry> networks() throws IOException {
-        return readNetworks(NETWORKS);
-    }
-
-    /// @throws IllegalArgumentException if the file is damaged
-    public List<NetworkEntry> usedNetworks() throws IOException {
-        return readNetworks(USED_NETWORKS);
-    }
-
-    public void saveUsedNetworks(List<NetworkEntry.Definition> networks) throws IOException {
-        directory.write(USED_NETWORKS, NetworkCodec.toFile(networks));
-    }
-
-    private List<NetworkEntry> readNetworks(String name) throws IOException {
-        byte[] file = directory.read(name);
-        return file == null ? List.of() : NetworkCodec.parseFile(file);
+        return directory.read(NETWORKS, NetworkCodec::parseFile, List.of());
     }
 
     public boolean hasNetworks() throws IOException {
@@ -359,36 +324,6 @@ public final class NodeFiles {
 
     public void saveNetworks(NetworkTable table) throws IOException {
         directory.write(NETWORKS, NetworkCodec.toFile(table));
-    }
-
-    /// The owner of each disputed WireGuard key. If the file is damaged, handshakes decide again.
-    public Map<PublicKey, NodeId> keyOwners() throws IOException {
-        byte[] file = directory.read(KEY_OWNERS);
-        try {
-            return file == null ? Map.of() : parseKeyOwners(file);
-        } catch (IllegalArgumentException _) {
-            LOG.log(Level.WARNING, "ignoring the damaged {0}", directory.path(KEY_OWNERS));
-            return Map.of();
-        }
-    }
-
-    public void saveKeyOwners(Map<PublicKey, NodeId> owners) throws IOException {
-        StringBuilder lines = new StringBuilder();
-        owners.forEach(
-                (key, owner) ->
-                        lines.append(key.toBase64()).append(' ').append(owner).append('\n'));
-        directory.write(KEY_OWNERS, lines.toString().getBytes(US_ASCII));
-    }
-
-    private static Map<PublicKey, NodeId> parseKeyOwners(byte[] file) {
-        Map<PublicKey, NodeId> owners = new HashMap<>();
-        for (String line : new String(file, US_ASCII).lines().toList()) {
-            int space = line.indexOf(' ');
-            owners.put(
-                    PublicKey.ofBase64(line.substring(0, Math.max(space, 0))),
-                    NodeId.parse(line.substring(space + 1)));
-        }
-        return owners;
     }
 
     /// Deletes the node's files, `records` first: if the machine stops in between, it is no longer

@@ -4,13 +4,11 @@ package warren.agent.store;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.cluster.node.HostPort;
 import warren.control.JoinRequest;
-import warren.control.MalformedJsonException;
 import warren.net.IpPrefix;
 
 /// The user's settings for this node. Immutable.
@@ -74,22 +72,21 @@ public record NodeSettings(
 
     /// @throws IllegalArgumentException saying what is wrong
     public static NodeSettings parse(byte[] json) {
-        try {
-            JsonNode tree = JsonMapper.shared().readTree(json);
-            if (tree.isMissingNode()) {
-                throw new IllegalArgumentException("it is empty");
-            }
-            return new NodeSettings(
-                    tree.required("name").stringValue(),
-                    hostPorts(tree.required("endpoints")),
-                    hostPorts(tree.required("seeds")),
-                    subnets(tree.path("trusted")),
-                    tree.hasNonNull(FORGET_AFTER)
-                            ? timeout(tree.path(FORGET_AFTER).longValue())
-                            : null);
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException(MalformedJsonException.of(e).getMessage(), e);
+        return StateFile.parseJson(json, NodeSettings::read);
+    }
+
+    private static NodeSettings read(JsonNode tree) {
+        if (tree.isMissingNode()) {
+            throw new IllegalArgumentException("it is empty");
         }
+        return new NodeSettings(
+                tree.required("name").stringValue(),
+                hostPorts(tree.required("endpoints")),
+                hostPorts(tree.required("seeds")),
+                subnets(tree.path("trusted")),
+                tree.hasNonNull(FORGET_AFTER)
+                        ? timeout(tree.path(FORGET_AFTER).longValue())
+                        : null);
     }
 
     private static void putTexts(ObjectNode tree, String field, List<?> values) {

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.control.api.Diagnosis;
@@ -83,6 +84,31 @@ public final class StateDirectory {
             cache(name, content);
             return content;
         } catch (NoSuchFileException _) {
+            return null;
+        }
+    }
+
+    /// The parsed content of a file that must not be damaged.
+    ///
+    /// @param parser throws [IllegalArgumentException] for a damaged file
+    public <T> T read(String name, Function<byte[], T> parser, T missing) throws IOException {
+        byte[] file = read(name);
+        try {
+            return file == null ? missing : parser.apply(file);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("cannot use " + path(name) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /// The parsed content of a file; null if the file is missing or damaged.
+    ///
+    /// @param parser throws [IllegalArgumentException] for a damaged file
+    public <T> @Nullable T readIfIntact(String name, Function<byte[], T> parser)
+            throws IOException {
+        byte[] file = read(name);
+        try {
+            return file == null ? null : parser.apply(file);
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.tunnel;
 
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -12,6 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.agent.problem.ProblemCode;
 import warren.agent.store.NodeFiles;
+import warren.agent.store.StateDirectory;
+import warren.agent.store.StateFile;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -36,20 +37,28 @@ public final class KeyOwners {
     /// The member for which a key is currently configured.
     private record Turn(Member member, long sinceNanos) {}
 
-    private final NodeFiles files;
+    private final StateFile<Map<PublicKey, NodeId>> file;
     private final Map<PublicKey, NodeId> proved;
     private final Map<PublicKey, Turn> turns = new HashMap<>();
-    private Map<PublicKey, NodeId> saved;
 
     /// The peers that an earlier agent left in the tunnel.
     private List<PeerState> inherited = List.of();
     private Map<PublicKey, List<Member>> contested = Map.of();
     private volatile List<Diagnosis> problems = List.of();
 
-    public KeyOwners(NodeFiles files) throws IOException {
-        this.files = files;
-        this.saved = files.keyOwners();
-        this.proved = new HashMap<>(saved);
+    public KeyOwners(NodeFiles files) {
+        this.file = file(files.directory());
+        this.proved = new HashMap<>(file.loadOrEmpty());
+    }
+
+    /// The owner of each disputed key. If the file is damaged, handshakes decide again.
+    public static StateFile<Map<PublicKey, NodeId>> file(StateDirectory directory) {
+        return new StateFile<>(
+                directory,
+                NodeFiles.KEY_OWNERS,
+                Map.of(),
+                it -> StateFile.parseLines(it, PublicKey::ofBase64, NodeId::parse),
+                it -> StateFile.encodeLines(it, PublicKey::toBase64));
     }
 
     /// Takes the tunnel's existing peers, whose members get the first turn in a dispute.
@@ -147,15 +156,7 @@ public final class KeyOwners {
     private void save() {
         Map<PublicKey, NodeId> disputed = new HashMap<>(proved);
         disputed.entrySet().removeIf(each -> !isDisputed(each.getKey(), each.getValue()));
-        if (disputed.equals(saved)) {
-            return;
-        }
-        try {
-            files.saveKeyOwners(disputed);
-            saved = disputed;
-        } catch (IOException e) { // tried again with the next pass
-            LOG.log(Level.WARNING, "cannot save WireGuard key owners reason={0}", e.getMessage());
-        }
+        file.trySave(disputed);
     }
 
     private boolean isDisputed(PublicKey key, NodeId owner) {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
+import warren.agent.store.StateFile;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.WebSocketUrl;
@@ -67,10 +68,9 @@ final class EntryUrls {
         }
         boolean sameCertificate = Objects.equals(url.fingerprint(), advertised.fingerprint());
         joinedAt.put(member.id(), sameCertificate ? url.withFingerprint(null) : url);
-        StringBuilder lines = new StringBuilder();
-        joinedAt.forEach((id, each) -> lines.append(id).append(' ').append(each).append('\n'));
+
         try {
-            state.write(NodeFiles.ENTRY_POINTS, lines.toString().getBytes(US_ASCII));
+            state.write(NodeFiles.ENTRY_POINTS, StateFile.encodeLines(joinedAt, NodeId::toString));
         } catch (IOException e) {
             LOG.log(Level.WARNING, "{0}", e.getMessage());
         }

@@ -45,6 +45,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.WireguardKeys;
 import warren.cluster.secret.ClusterSecret;
+import warren.cluster.store.NamesFile;
 import warren.net.IpAddress;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -197,7 +198,10 @@ class GossipLoopTest {
         others = List.of(KnownNode.unheard(record(peer, 1, FOREIGN_INSTANCE)));
         List<NamedAddress> names = List.of(new NamedAddress("db", IpAddress.parse("10.100.0.2")));
         NodeFiles files = new NodeFiles(StateDirectory.open(directory));
-        files.saveNames(List.of(NamePage.sign(0, 1, names, peer, CLUSTER)));
+        files.directory()
+                .write(
+                        NodeFiles.NAMES,
+                        NamesFile.encode(List.of(NamePage.sign(0, 1, names, peer, CLUSTER))));
         start();
         assertEquals(Map.of(peer.id(), names), gossip.names().all());
         gossip.stop();

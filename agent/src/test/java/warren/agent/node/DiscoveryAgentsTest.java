@@ -41,11 +41,11 @@ import warren.agent.share.DescriptionMessage;
 import warren.agent.share.Descriptions;
 import warren.agent.share.EncodedDescription;
 import warren.agent.store.NodeFiles;
-import warren.agent.store.StateDirectory;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.store.NamesFile;
 import warren.control.ClusterContainer;
 import warren.control.DetachRequest;
 import warren.control.Explanation;
@@ -328,11 +328,10 @@ class DiscoveryAgentsTest {
         owner.gossip.names().publish(names);
         pass(20);
         NamePage page =
-                new NodeFiles(StateDirectory.open(b.file("")))
-                        .names().stream()
-                                .filter(it -> it.names().contains(names.getLast()))
-                                .findFirst()
-                                .orElseThrow();
+                NamesFile.parse(Files.readAllBytes(b.file(NodeFiles.NAMES))).stream()
+                        .filter(it -> it.names().contains(names.getLast()))
+                        .findFirst()
+                        .orElseThrow();
         assertTrue(page.names().contains(names.get(names.size() - 2)), page.toString());
     }
 

@@ -24,6 +24,7 @@ import warren.agent.invitation.Redeemer;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.SavedNode;
 import warren.agent.store.StateSamples;
+import warren.cluster.store.NamesFile;
 import warren.control.Message;
 import warren.control.api.Routes;
 import warren.net.IpAddress;
@@ -68,7 +69,7 @@ final class FrozenNodeTest {
     void keepsCachedNames() throws IOException {
         assertEquals(
                 List.of("web 10.100.0.2", "web 10.100.0.4", "web 10.100.200.2"),
-                files.names().stream()
+                NamesFile.parse(files.directory().read(NodeFiles.NAMES)).stream()
                         .flatMap(page -> page.names().stream())
                         .filter(named -> named.name().equals("web"))
                         .map(named -> named.name() + " " + named.address())

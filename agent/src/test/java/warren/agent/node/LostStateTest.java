@@ -36,6 +36,7 @@ import warren.agent.config.AgentConfig;
 import warren.agent.node.Agents.Agent;
 import warren.agent.store.NodeFiles;
 import warren.agent.store.StateDirectory;
+import warren.agent.tunnel.KeyOwners;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
@@ -229,8 +230,11 @@ class LostStateTest {
                     Files.writeString(a.file(name), "3600 0 0 " + a.saved().own().id() + "\n");
             case "flat-overlay" -> Files.writeString(a.file(name), cluster + "\n");
             case "key-owners" ->
-                    files.saveKeyOwners(
-                            Map.of(b.saved().own().content().wireguardKey(), b.saved().own().id()));
+                    KeyOwners.file(files.directory())
+                            .save(
+                                    Map.of(
+                                            b.saved().own().content().wireguardKey(),
+                                            b.saved().own().id()));
             case "pending-peers" -> {
                 Identity absent = Identity.generate(a.host().random());
                 files.savePendingPeers(

@@ -22,6 +22,7 @@ import warren.agent.container.Containers;
 import warren.agent.container.FakeAttacher;
 import warren.agent.container.Readiness;
 import warren.agent.migration.Migration;
+import warren.agent.tunnel.KeyOwners;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeAddress;
@@ -124,7 +125,7 @@ final class FrozenStateTest {
         assertTrue(peers.stream().allMatch(peer -> peer.isSignedFor(node.cluster().id())));
         assertEquals(
                 Map.of(peers.getFirst().content().wireguardKey(), peers.getFirst().id()),
-                files.keyOwners());
+                KeyOwners.file(files.directory()).load());
         assertEquals("[10.9.0.0/24]", node.settings().trusted().toString());
         assertEquals("wg0", files.interfaceFor("wg0"));
         assertTrue(files.isDockerEnabled() && files.isCniEnabled());
