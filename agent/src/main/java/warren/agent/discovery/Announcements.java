@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import warren.agent.container.Availability;
@@ -14,7 +13,7 @@ import warren.agent.container.Container;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
 import warren.agent.map.NetworkMap;
-import warren.agent.names.ShareMarker;
+import warren.agent.names.PublishedContainer;
 import warren.agent.replica.Rank;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
@@ -99,12 +98,8 @@ final class Announcements {
 
     private static List<Announced> parse(NodeId node, List<NamedAddress> published) {
         Map<String, Announced> byId = new TreeMap<>();
-        Set<IpAddress> unhealthy = ShareMarker.unhealthy(published);
-        for (NamedAddress each : published) {
-            Share share = ShareMarker.parse(each.name());
-            if (share != null) {
-                add(byId, node, share, !unhealthy.contains(each.address()), each.address());
-            }
+        for (PublishedContainer each : PublishedContainer.decode(published).values()) {
+            each.shares().forEach(it -> add(byId, node, it, each.isHealthy(), each.address()));
         }
         return List.copyOf(byId.values());
     }

@@ -65,46 +65,29 @@ final class ContainerList {
                             false));
         }
         for (Member peer : map.peers()) {
-            Map<IpAddress, List<String>> byAddress = new HashMap<>();
-            for (NamedAddress each : published.getOrDefault(peer.id(), List.of())) {
-                byAddress.computeIfAbsent(each.address(), _ -> new ArrayList<>()).add(each.name());
+            for (var each :
+                    PublishedContainer.decode(published.getOrDefault(peer.id(), List.of()))
+                            .values()) {
+                if (peer.id().equals(map.owner(each.address()))
+                        && !each.isNode(peer.record().name())) {
+                    all.add(remote(peer, each));
+                }
             }
-            Map<IpAddress, Readiness> unready =
-                    NameEncoding.unready(published.getOrDefault(peer.id(), List.of()));
-            byAddress.forEach(
-                    (address, names) -> {
-                        if (peer.id().equals(map.owner(address))
-                                && !isNodeItself(peer.record(), names)) {
-                            all.add(
-                                    remote(
-                                            peer,
-                                            address,
-                                            names,
-                                            unready.getOrDefault(address, Readiness.READY)));
-                        }
-                    });
         }
         all.sort(ORDER);
         return all;
     }
 
-    /// A container with its node's name has a second one: see [NameEncoding#NOT_THE_NODE].
-    private static boolean isNodeItself(NodeRecord node, List<String> names) {
-        return names.equals(List.of(NamedAddress.ofTitle(node.name())));
-    }
-
-    private ClusterContainer remote(
-            Member peer, IpAddress address, List<String> names, Readiness readiness) {
-        boolean healthy = !names.contains(NameEncoding.UNHEALTHY);
-        String state = state(names.contains(NameEncoding.STARTING), healthy);
-        String name = Objects.requireNonNullElse(NameEncoding.title(names), "");
+    private ClusterContainer remote(Member peer, PublishedContainer container) {
         return entry(
-                name,
+                Objects.requireNonNullElse(container.title(), ""),
                 peer.record(),
-                address,
-                peer.state() == MemberState.DEAD ? UNKNOWN : state,
-                readiness,
-                names.contains(NameEncoding.HEALTHY));
+                container.address(),
+                peer.state() == MemberState.DEAD
+                        ? UNKNOWN
+                        : state(container.awaitsNames(), container.isHealthy()),
+                container.readiness(),
+                container.passesHealthCheck());
     }
 
     private static String state(boolean starting, boolean healthy) {

@@ -3,11 +3,9 @@ package warren.agent.names;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +16,11 @@ import warren.agent.container.Readiness;
 import warren.agent.dns.DnsQuery;
 import warren.cluster.node.NamedAddress;
 import warren.control.text.NameHash;
-import warren.net.IpAddress;
 
 /// How a container's names are published.
 ///
 /// Gossip carries only pairs of a name and an address. Everything else about a container is encoded
-/// as further names under `w.invalid`, which older nodes pass on like any other.
+/// as further names under `w.invalid`, which [PublishedContainer] decodes.
 final class NameEncoding {
     static final String RESERVED = ".w.invalid";
 
@@ -38,7 +35,7 @@ final class NameEncoding {
     /// The container's health check has not passed yet.
     static final String UNREADY = "unready" + RESERVED;
 
-    private static final Map<String, Readiness> STATES =
+    static final Map<String, Readiness> STATES =
             Map.of(
                     UNREADY,
                     Readiness.STARTING,
@@ -111,19 +108,6 @@ final class NameEncoding {
             return 2;
         }
         return ShareMarker.isMarker(name.name()) ? 1 : 0;
-    }
-
-    /// The state of each address that is not ready, from all the names that one node publishes.
-    static Map<IpAddress, Readiness> unready(List<NamedAddress> published) {
-        Map<IpAddress, Readiness> states = new HashMap<>();
-        for (NamedAddress each : published) {
-            Readiness state =
-                    each.name().equals(STARTING) ? Readiness.STARTING : STATES.get(each.name());
-            if (state != null) {
-                states.merge(each.address(), state, BinaryOperator.maxBy(Readiness::compareTo));
-            }
-        }
-        return Map.copyOf(states);
     }
 
     /// A name as gossip carries it: itself, or its hash if it is too long or has other characters.

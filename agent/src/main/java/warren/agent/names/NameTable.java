@@ -41,26 +41,26 @@ final class NameTable {
     private static final class Node {
         final NodeId id;
         final List<NamedAddress> published;
-        final Map<IpAddress, Readiness> unready;
 
-        /// Filled by the queries that need it.
+        /// Decoded by the first query that needs them.
+        private @Nullable Map<IpAddress, PublishedContainer> containers;
+
         private final Map<IpAddress, ServiceId> services = new HashMap<>();
 
         Node(NodeId id, List<NamedAddress> published) {
             this.id = id;
             this.published = published;
-            this.unready = NameEncoding.unready(published);
         }
 
         ServiceId serviceOf(IpAddress address) {
-            return services.computeIfAbsent(address, it -> ServiceMarker.read(namesOf(it)));
+            return services.computeIfAbsent(address, it -> at(it).service());
         }
 
-        List<String> namesOf(IpAddress address) {
-            return published.stream()
-                    .filter(it -> it.address().equals(address))
-                    .map(NamedAddress::name)
-                    .toList();
+        PublishedContainer at(IpAddress address) {
+            if (containers == null) {
+                containers = PublishedContainer.decode(published);
+            }
+            return containers.getOrDefault(address, new PublishedContainer(address, List.of()));
         }
     }
 
@@ -198,7 +198,7 @@ final class NameTable {
             }
             boolean isNode = isNode(entry, name);
             if (withNodes || !isNode) {
-                Readiness state = entry.node.unready.getOrDefault(entry.address, Readiness.READY);
+                Readiness state = entry.node.at(entry.address).readiness();
                 Rank node = Rank.on(map, entry.node.id);
                 Rank rank = isNode ? node.atBest(Rank.NODE) : node.with(state);
                 replicas.add(new Replica(entry.address, rank, state, isLocal(entry)));
@@ -219,11 +219,9 @@ final class NameTable {
         return entry.node.id.equals(map.own().id());
     }
 
-    /// A Docker container with its node's name also has an ID, and so more than one name.
     private boolean isNode(Entry entry, String name) {
         String node = isLocal(entry) ? map.own().name() : map.name(entry.node.id);
-        return NamedAddress.ofTitle(node).equals(name)
-                && entry.node.namesOf(entry.address).size() == 1;
+        return NamedAddress.ofTitle(node).equals(name) && entry.node.at(entry.address).isNode(node);
     }
 
     private boolean counts(Entry entry, Predicate<ContainerNetwork> networks) {
@@ -246,7 +244,7 @@ final class NameTable {
 
     /// The name of the container or node with this address; null if there is none.
     synchronized @Nullable String nameOf(IpAddress address) {
-        return NameEncoding.title(namesOf(address));
+        return at(address).title();
     }
 
     /// Whether the container with this address belongs to a Compose project other than this one.
@@ -260,13 +258,13 @@ final class NameTable {
 
     /// The Compose service of the container with this address; null if it has none.
     synchronized @Nullable String serviceOf(IpAddress address) {
-        return ServiceMarker.serviceName(namesOf(address));
+        return at(address).serviceName();
     }
 
-    /// The names that the owner of this address publishes for it.
-    private List<String> namesOf(IpAddress address) {
+    /// What the owner of this address publishes for it.
+    private PublishedContainer at(IpAddress address) {
         Node owner = ownerOf(address);
-        return owner == null ? List.of() : owner.namesOf(address);
+        return owner == null ? new PublishedContainer(address, List.of()) : owner.at(address);
     }
 
     private @Nullable Node ownerOf(IpAddress address) {

@@ -14,7 +14,7 @@ import warren.control.text.NameHash;
 /// Tells other nodes the Compose project and service of a container.
 ///
 /// Compose names a container `PROJECT-SERVICE-NUMBER`, and gives it the alias `SERVICE`. Those
-/// names usually suffice, also from older nodes. Only if they would mislead, as with
+/// names usually suffice. Only if they would mislead, as with
 /// `container_name`, does the container get the further name `PROJECT-SERVICE.p.w.invalid`, with a
 /// hash of each part.
 final class ServiceMarker {
@@ -46,12 +46,6 @@ final class ServiceMarker {
             return null;
         }
         return actual.equals(NONE) ? NO_SERVICE : actual.project() + "-" + actual.name() + SUFFIX;
-    }
-
-    /// Which of a container's names is its Compose service; null if none is.
-    static @Nullable String serviceName(List<String> names) {
-        String service = read(names).name();
-        return names.stream().filter(it -> hash(it).equals(service)).findFirst().orElse(null);
     }
 
     /// @param names all that a node publishes for one address

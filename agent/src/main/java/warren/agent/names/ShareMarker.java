@@ -3,15 +3,11 @@ package warren.agent.names;
 
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.Readiness;
 import warren.agent.container.Share;
-import warren.cluster.node.NamedAddress;
-import warren.net.IpAddress;
 
 /// A [Share] as a name in gossip: `ID-HASH-STATE.s.w.invalid`. The state is part of the same name,
 /// because separate names may travel in separate datagrams, and a proxy must never see a starting
@@ -53,14 +49,6 @@ public final class ShareMarker {
                         HexFormat.fromHexDigits(parts.group(2)),
                         STATES.get(Integer.parseInt(parts.group(3))))
                 : null;
-    }
-
-    /// The addresses whose health check fails. The marker of a stopping container does not tell.
-    public static Set<IpAddress> unhealthy(List<NamedAddress> published) {
-        return published.stream()
-                .filter(it -> it.name().equals(NameEncoding.UNHEALTHY))
-                .map(NamedAddress::address)
-                .collect(Collectors.toSet());
     }
 
     static boolean isMarker(String name) {

@@ -61,7 +61,7 @@ final class ShareSamplesTest {
                 Stream.of(new String(sample("names-" + state), US_ASCII).split(" "))
                         .map(name -> new NamedAddress(name, address))
                         .toList();
-        assertEquals(state, NameEncoding.unready(names).getOrDefault(address, Readiness.READY));
+        assertEquals(state, PublishedContainer.decode(names).get(address).readiness());
 
         var share = EncodedDescription.of(sample("description")).toShare(state);
         assertEquals(share, ShareMarker.parse(names.getLast().name()));
