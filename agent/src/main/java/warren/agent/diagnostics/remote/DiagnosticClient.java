@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.remote;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.host.DiagnosticDatagram;
@@ -24,6 +27,9 @@ public record DiagnosticClient(
     public static final Duration PING_TIMEOUT = Duration.ofMillis(800);
 
     public static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1100);
+
+    /// Far longer than the timeouts of the tests, which normally end a wait.
+    public static final Duration TEST_LIMIT = Duration.ofSeconds(90);
 
     /// How much longer a member may take if its agent is known to be running.
     private static final int BUSY_TIMEOUT_FACTOR = 7;
@@ -160,5 +166,35 @@ public record DiagnosticClient(
                     }
                 });
         return result;
+    }
+
+    public interface Work<T, R> {
+        R on(T item) throws IOException;
+    }
+
+    /// Runs the work for all items at once, and fails if it fails for any.
+    public <T, R> List<R> inParallel(List<T> items, Work<T, R> work) throws IOException {
+        if (items.size() == 1) {
+            return List.of(work.on(items.getFirst()));
+        }
+        var failure = new AtomicReference<>(new IOException("a test did not finish"));
+        List<AsyncResult<R>> running = new ArrayList<>();
+        for (T item : items) {
+            running.add(
+                    async(
+                            () -> {
+                                try {
+                                    return work.on(item);
+                                } catch (IOException e) {
+                                    failure.set(e);
+                                    return null;
+                                }
+                            }));
+        }
+        List<R> results = AsyncResult.collect(host, running, TEST_LIMIT);
+        if (results.size() < items.size()) {
+            throw Objects.requireNonNull(failure.get());
+        }
+        return results;
     }
 }

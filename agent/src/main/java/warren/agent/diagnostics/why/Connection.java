@@ -64,4 +64,9 @@ record Connection(
                 + to.nodeName()
                 + (network == null ? "" : " (network " + network + ")");
     }
+
+    /// As the user writes a port after a name: ":80", ":53/udp" or nothing.
+    static String portSuffix(Ports ports) {
+        return ports.first() == 0 ? "" : ports.toString().replace("/tcp", "");
+    }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,10 +11,12 @@ import warren.agent.diagnostics.remote.Request;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
+import warren.agent.problem.ProblemCode;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.control.api.Diagnosis;
+import warren.control.api.Remedy;
 import warren.net.IpAddress;
 
 /// Chooses the addresses and the network of a connection between two known ends. Thread-safe.
@@ -65,7 +68,7 @@ record ConnectionPlanner(
             Target from, Target to, IpAddress address, List<Target> replicas, Ports ports) {
         NetworkMap now = map.get();
         Diagnosis isolated =
-                PathProblems.isolated(
+                isolation(
                         from,
                         targets.networksOf(from),
                         to,
@@ -100,5 +103,44 @@ record ConnectionPlanner(
                         client.request(peer, new Request.Echo(), DiagnosticClient.REQUEST_TIMEOUT))
                 .map(it -> TargetResolver.parse(it.address()))
                 .filter(it -> targets.owns(peer, it));
+    }
+
+    /// @param network the network of the address that was tried
+    /// @param share how the two ends can come to share a network, see [NetworkAdvice]
+    static Diagnosis isolation(
+            Target from,
+            List<String> fromNetworks,
+            Target to,
+            String network,
+            List<String> toNetworks,
+            Remedy share) {
+        ProblemCode code = ProblemCode.NETWORKS_ISOLATED;
+        String own =
+                from.isNode()
+                        ? from.name() + " is a node, so it reaches only the default network"
+                        : from.name() + " is on " + networks(fromNetworks);
+        if (!Collections.disjoint(fromNetworks, toNetworks)) {
+            return code.of(
+                            from.name()
+                                    + " cannot use the address that "
+                                    + to.name()
+                                    + " has on "
+                                    + network)
+                    .because(own)
+                    .fix(
+                            from.isNode()
+                                    ? "connect to the address that %s has on the default network"
+                                            .formatted(to.name())
+                                    : "connect to the name %s, which leads to the network that both share"
+                                            .formatted(to.name()));
+        }
+        return code.of(from.name() + " and " + to.name() + " share no network")
+                .because(own)
+                .because(to.name() + " is on " + networks(toNetworks))
+                .fix(share);
+    }
+
+    private static String networks(List<String> names) {
+        return (names.size() == 1 ? "the network " : "the networks ") + String.join(", ", names);
     }
 }

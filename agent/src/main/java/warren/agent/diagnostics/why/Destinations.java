@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,24 @@ import org.jspecify.annotations.Nullable;
 ///     has given an address or a node, or a container that the source cannot see
 /// @param notes what the user should know about the name
 record Destinations(List<Connection> connections, @Nullable String dnsName, List<String> notes) {
+    /// Limits the connections from each source, so that its node's response fits in one datagram.
+    private static final int MAX_CONNECTIONS = 64;
+
+    Destinations limited(String name) {
+        List<String> all = new ArrayList<>(notes);
+        return new Destinations(limit(connections, MAX_CONNECTIONS, name, all), dnsName, all);
+    }
+
+    /// Returns the first replicas, and adds a note if there are more.
+    static <T> List<T> limit(List<T> all, int limit, String name, List<String> notes) {
+        if (all.size() > limit) {
+            notes.add(
+                    "only %d of the %d replicas of %s were tested"
+                            .formatted(limit, all.size(), name));
+        }
+        return all.stream().limit(limit).toList();
+    }
+
     /// For a destination outside the overlay network, which is never tried.
     static Destinations outside(String reason) {
         return new Destinations(

@@ -135,9 +135,7 @@ record Listeners(
                                             .formatted(
                                                     ShellText.quote(client),
                                                     ShellText.quote(
-                                                            name
-                                                                    + PathProblems.portSuffix(
-                                                                            meant))));
+                                                            name + Connection.portSuffix(meant))));
         }
         String others =
                 sockets.stream()

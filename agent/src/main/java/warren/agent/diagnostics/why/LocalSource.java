@@ -48,12 +48,9 @@ final class LocalSource {
         if (!tester.exists(source)) {
             return WhyReport.failure(PathProblems.missing(source));
         }
-        Destinations found = resolver.resolve(source, service);
-        List<WhyReport> parts =
-                new ArrayList<>(found.notes().stream().map(WhyReport::note).toList());
-        List<Connection> connections =
-                Replicas.limit(
-                        found.connections(), Replicas.MAX_DESTINATIONS, service.name(), parts);
+        Destinations found = resolver.resolve(source, service).limited(service.name());
+        List<WhyReport> parts = new ArrayList<>(List.of(WhyReport.notes(found.notes())));
+        List<Connection> connections = found.connections();
         Container client = tester.container(source);
         String name = found.dnsName();
         take(source, connections.size(), forMember);
@@ -96,8 +93,12 @@ final class LocalSource {
     /// @param thorough selects the connections whose ends are inspected even if they work
     private List<WhyReport> tryAll(List<Connection> connections, Predicate<Connection> thorough)
             throws IOException {
-        return Replicas.inParallel(
-                tester.client(), connections, it -> tester.test(it, thorough.test(it)));
+        return tester.client()
+                .inParallel(connections, it -> decide(tester.test(it, thorough.test(it))));
+    }
+
+    WhyReport decide(Observation seen) {
+        return new PathVerdict(seen).report(tester.map().get().own().name());
     }
 
     /// A paused container accepts connections, so only an inspection shows that transfers hang.

@@ -157,7 +157,7 @@ record NetworkAdvice(
     /// Admits only the client. A rule can name neither a node nor an address.
     private String serverRule() {
         boolean hasName = client.kind != Kind.NODE && TargetResolver.parse(client.name) == null;
-        return (hasName ? client.name : ANY_CLIENT) + PathProblems.portSuffix(ports);
+        return (hasName ? client.name : ANY_CLIENT) + Connection.portSuffix(ports);
     }
 
     /// A new network's name, or that of the network which an earlier step has created.

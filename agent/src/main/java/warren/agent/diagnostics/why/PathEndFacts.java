@@ -15,7 +15,6 @@ import warren.agent.diagnostics.status.RouteLookup;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
 import warren.control.text.ShellText;
 
 /// What one node finds at its own end of a path. Pure.
@@ -76,7 +75,7 @@ record PathEndFacts(
             return ProblemCode.CONTAINER_PAUSED
                     .of(title() + " is paused")
                     .because("the kernel still accepts connections, but no process serves them")
-                    .fix(unpause(name, node));
+                    .fix(Placements.unpause(name, node));
         }
 
         @Nullable Diagnosis finding() {
@@ -102,12 +101,6 @@ record PathEndFacts(
                                     "restart the container to restore its routes, or "
                                             + LinkFault.ATTACH_AGAIN);
         }
-    }
-
-    static Remedy unpause(String container, String node) {
-        return Remedy.of(
-                "resume " + container + " on " + node,
-                "docker unpause " + ShellText.quote(container));
     }
 
     /// The problems that can affect the path. A node that cannot configure itself has wrong routes,

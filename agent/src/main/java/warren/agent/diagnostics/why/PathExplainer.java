@@ -18,9 +18,15 @@ import warren.control.text.NameList;
 import warren.control.text.UserText;
 import warren.net.IpAddress;
 
-/// Answers `warren why`: finds the ends that the user has named, and lets the node of each source
-/// try its connections. Thread-safe; blocks for a few seconds if a connection fails.
+/// Answers `warren why` in three stages, each of which has a package: `resolve` finds the
+/// connections
+/// that the user means, `observe` tests them, and `decide` turns the observations into a verdict.
+/// The
+/// node of each source runs the stages for that source. Thread-safe; blocks for a few seconds if a
+/// connection fails.
 public final class PathExplainer {
+    private static final int MAX_SOURCES = 8;
+
     private final DiagnosticClient client;
     private final TargetResolver targets;
     private final ConnectionResolver resolver;
@@ -42,10 +48,10 @@ public final class PathExplainer {
 
     /// Explains whether one node or container reaches another, and why.
     public WhyResult why(WhyRequest request) throws IOException {
-        List<WhyReport> parts = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
         String from = request.from();
         List<Target> named = from == null ? List.of(targets.node(null)) : targets.find(from);
-        List<Target> sources = from == null ? named : sources(from, named, request.to(), parts);
+        List<Target> sources = from == null ? named : sources(from, named, request.to(), notes);
         Target first = sources.getFirst();
         String sourceName = from == null ? first.name() : label(from, named);
         Service service = Service.parse(request.to(), targets);
@@ -68,9 +74,10 @@ public final class PathExplainer {
                                             .adviseServer(first, it, service.ports()));
         }
         // A stable name never leads to a sidecar's owner.
-        List<Target> owners = stable == null ? owners(name, placed, parts) : List.of();
+        List<Target> owners = stable == null ? owners(name, placed, notes) : List.of();
+        List<WhyReport> parts = new ArrayList<>(List.of(WhyReport.notes(notes)));
         try {
-            parts.addAll(Replicas.inParallel(client, jobs(sources, service, owners), this::run));
+            parts.addAll(client.inParallel(jobs(sources, service, owners), this::run));
         } catch (RefusedException e) {
             // Only now, because a source on another node may know the name.
             throw TargetResolver.isUnknownName(e) ? placed.explain(e) : e;
@@ -138,10 +145,10 @@ public final class PathExplainer {
                 .orElse(UserText.value(typed));
     }
 
-    private List<Target> sources(String name, List<Target> named, String to, List<WhyReport> notes)
+    private List<Target> sources(String name, List<Target> named, String to, List<String> notes)
             throws IOException {
         if (!named.isEmpty()) {
-            return Replicas.limit(named, Replicas.MAX_SOURCES, name, notes);
+            return Destinations.limit(named, MAX_SOURCES, name, notes);
         }
         if (Service.hasPort(name)) {
             throw RefusedException.of(
@@ -160,11 +167,10 @@ public final class PathExplainer {
     }
 
     /// The owners to test. Adds a note about each, and about each container that is left out.
-    private static List<Target> owners(
-            String name, Placements.Found placed, List<WhyReport> notes) {
-        List<Target> owners = Replicas.limit(placed.owners(), Replicas.MAX_SOURCES, name, notes);
+    private static List<Target> owners(String name, Placements.Found placed, List<String> notes) {
+        List<Target> owners = Destinations.limit(placed.owners(), MAX_SOURCES, name, notes);
         owners.forEach(it -> notes.add(Placements.note(name, it)));
-        placed.unusable().forEach(it -> notes.add(WhyReport.note(it.summary())));
+        placed.unusable().forEach(it -> notes.add(it.summary()));
         return owners;
     }
 }

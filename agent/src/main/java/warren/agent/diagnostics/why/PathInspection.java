@@ -115,26 +115,6 @@ record PathInspection(
                 checks);
     }
 
-    /// The state of a path whose source is on a node that does not answer.
-    ///
-    /// @param toNode explains why that node does not answer
-    static PathInspection unasked(WhyReport toNode) {
-        return new PathInspection(
-                null,
-                true,
-                toNode.causes().getFirst(),
-                List.of(),
-                toNode.others(),
-                toNode.unrelated(),
-                checksOf(toNode));
-    }
-
-    private static List<CheckResult> checksOf(WhyReport report) {
-        return report.steps().stream()
-                .map(it -> new CheckResult(it.about(), it.state(), it.text(), List.of(), it.node()))
-                .toList();
-    }
-
     /// Drops at the tunnel's port count only as the cause of a silent peer, and IPv4 needs no
     /// neighbour discovery.
     private static Stream<Diagnosis> blocking(Connection connection, Stream<Diagnosis> found) {

@@ -2,8 +2,6 @@
 package warren.agent.diagnostics.why;
 
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import warren.agent.container.AccessRule;
@@ -23,45 +21,6 @@ import warren.net.IpAddress;
 public final class PathProblems {
     private PathProblems() {}
 
-    /// @param network the network of the address that was tried
-    /// @param share how the two ends can come to share a network, see [NetworkAdvice]
-    static Diagnosis isolated(
-            Target from,
-            List<String> fromNetworks,
-            Target to,
-            String network,
-            List<String> toNetworks,
-            Remedy share) {
-        ProblemCode code = ProblemCode.NETWORKS_ISOLATED;
-        String own =
-                from.isNode()
-                        ? from.name() + " is a node, so it reaches only the default network"
-                        : from.name() + " is on " + networks(fromNetworks);
-        if (!Collections.disjoint(fromNetworks, toNetworks)) {
-            return code.of(
-                            from.name()
-                                    + " cannot use the address that "
-                                    + to.name()
-                                    + " has on "
-                                    + network)
-                    .because(own)
-                    .fix(
-                            from.isNode()
-                                    ? "connect to the address that %s has on the default network"
-                                            .formatted(to.name())
-                                    : "connect to the name %s, which leads to the network that both share"
-                                            .formatted(to.name()));
-        }
-        return code.of(from.name() + " and " + to.name() + " share no network")
-                .because(own)
-                .because(to.name() + " is on " + networks(toNetworks))
-                .fix(share);
-    }
-
-    private static String networks(List<String> names) {
-        return (names.size() == 1 ? "the network " : "the networks ") + String.join(", ", names);
-    }
-
     /// @param service the name that also covers the client's other replicas; null for a node
     static Diagnosis denied(
             String target, AccessRule rule, String client, Ports ports, @Nullable String service) {
@@ -75,7 +34,7 @@ public final class PathProblems {
                     denied.because(
                             "a wrong label or option also gives a Docker container that rule, and `warren status` on its node then names the mistake");
         }
-        String entry = service + portSuffix(ports);
+        String entry = service + Connection.portSuffix(ports);
         String change =
                 rule.entries().isEmpty()
                         ? "replace the rule (%s) with \"%s\"".formatted(AccessRule.OPTION, entry)
@@ -85,13 +44,8 @@ public final class PathProblems {
                         .fix(
                                 "test from the container that is meant to connect",
                                 "warren why CONTAINER "
-                                        + ShellText.quote(target + portSuffix(ports)))
+                                        + ShellText.quote(target + Connection.portSuffix(ports)))
                 : denied.fix(change + ", and recreate " + target);
-    }
-
-    /// As the user writes a port after a name: ":80", ":53/udp" or nothing.
-    static String portSuffix(Ports ports) {
-        return ports.first() == 0 ? "" : ports.toString().replace("/tcp", "");
     }
 
     static Diagnosis unconfirmed(
@@ -309,7 +263,9 @@ public final class PathProblems {
                                 .formatted(
                                         ShellText.quote(connection.from().nodeName()),
                                         ShellText.quote(
-                                                to.name() + portSuffix(connection.ports()))))
+                                                to.name()
+                                                        + Connection.portSuffix(
+                                                                connection.ports()))))
                 : unanswered
                         .because("the agent of " + to.nodeName() + " does not answer either")
                         .fix(checkAgent(to));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why;
 
+import static warren.agent.diagnostics.remote.DiagnosticClient.TEST_LIMIT;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +33,7 @@ import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 import warren.paths.PathSnapshot;
 
-/// Tries one connection that starts on this node, and gathers the facts for its [PathVerdict].
+/// Tries one connection that starts on this node, and gathers an [Observation].
 /// Thread-safe; blocks for a few seconds if the connection fails.
 public record PathTester(
         Host host,
@@ -52,10 +54,7 @@ public record PathTester(
     /// of the test at the latest, which limits the user's wait.
     private static final Duration SILENT_TUNNEL_LIMIT = Duration.ofSeconds(18);
 
-    /// Far longer than the timeouts of the tests, which normally end a wait.
-    static final Duration LIMIT = Duration.ofSeconds(90);
-
-    /// See [PathVerdict] for the components.
+    /// See [Observation] for the components.
     private record Facts(Reply reply, PortChecks.State port, PathInspection path, boolean pings) {
         /// Whether the tunnel works, and the configuration permits the connection.
         boolean isOpen(Connection connection) {
@@ -64,10 +63,11 @@ public record PathTester(
     }
 
     /// @param thorough whether to inspect both ends even if the connection works
-    WhyReport test(Connection connection, boolean thorough) throws IOException {
+    Observation test(Connection connection, boolean thorough) throws IOException {
         Member peer = connection.to().node();
         var tester =
-                new ConnectionTester(host, client, connection, container(connection.from()), LIMIT);
+                new ConnectionTester(
+                        host, client, connection, container(connection.from()), TEST_LIMIT);
         long startNanos = host.nanoTime();
         boolean wasDown = isDown(peer);
         Facts first = firstAttempt(tester, thorough);
@@ -87,16 +87,16 @@ public record PathTester(
                 transfers.stall() == null && facts.pings && isDevice(connection.from())
                         ? facts.path.fault(ProblemCode.DEVICE_UNREACHABLE)
                         : transfers.stall();
-        return new PathVerdict(
-                        connection,
-                        reply,
-                        facts.port,
-                        facts.path,
-                        facts.pings,
-                        stall,
-                        peer == null ? null : report.path(peer),
-                        transfers.size())
-                .report(map.get().own().name(), peer == null ? null : slow(peer, reply));
+        return new Observation(
+                connection,
+                reply,
+                facts.port,
+                facts.path,
+                facts.pings,
+                stall,
+                peer == null ? null : report.path(peer),
+                transfers.size(),
+                peer == null ? null : slow(peer, reply));
     }
 
     /// Repeats a working TCP connection through the source's stable address. Null if that works
@@ -107,7 +107,11 @@ public record PathTester(
         }
         var tester =
                 new ConnectionTester(
-                        host, client, working.through(stable), container(working.from()), LIMIT);
+                        host,
+                        client,
+                        working.through(stable),
+                        container(working.from()),
+                        TEST_LIMIT);
         Reply reply = tester.attempt(working.ports().first(), LONG_TIMEOUT);
         return reply.is(Reply.Kind.ANSWERED) || reply.is(Reply.Kind.NOT_TRIED)
                 ? null
@@ -319,7 +323,7 @@ public record PathTester(
     }
 
     private <T> T await(AsyncResult<T> result) throws IOException {
-        return AsyncResult.collect(host, List.of(result), LIMIT).stream()
+        return AsyncResult.collect(host, List.of(result), TEST_LIMIT).stream()
                 .findFirst()
                 .orElseThrow(() -> new IOException("a test did not finish"));
     }

@@ -23,21 +23,7 @@ import warren.control.api.PathInfo;
 
 /// Decides the outcome of one connection. The reply decides whether the connection works, and the
 /// other facts only explain a failure, or make a prediction if nothing could be tried. Pure.
-///
-/// @param pings whether the destination has answered a ping from the source, or any test from the
-///     gateway of a device
-/// @param stall why transfers hang although small packets pass; null if no test has shown that
-/// @param route the path between the two nodes; null if both ends are on one node
-/// @param size see [Attempt#mtu]
-record PathVerdict(
-        Connection connection,
-        Reply reply,
-        PortChecks.State port,
-        PathInspection path,
-        boolean pings,
-        @Nullable Diagnosis stall,
-        @Nullable PathInfo route,
-        @Nullable Integer size) {
+record PathVerdict(Observation seen) {
     /// The faults that a node infers from unanswered pings. Any reply disproves them.
     private static final List<ProblemCode> INFERRED =
             List.of(
@@ -49,21 +35,17 @@ record PathVerdict(
     /// none.
     record Row(boolean condition, Outcome outcome, @Nullable Diagnosis cause) {}
 
-    /// The verdict for a source on another node that cannot try its connections.
-    static PathVerdict predicted(
-            Connection connection, Reply reply, PortChecks.State port, PathInspection path) {
-        Diagnosis stall = path.fault(ProblemCode.MTU_BLACK_HOLE, ProblemCode.PACKET_LOSS);
-        // A node reports these problems only if some of its tests were answered.
-        return new PathVerdict(connection, reply, port, path, stall != null, stall, null, null);
-    }
-
     /// The first row that applies.
     Row decide() {
+        Connection connection = seen.connection();
+        Reply reply = seen.reply();
+        PortChecks.State port = seen.port();
+        PathInspection path = seen.path();
         boolean answered = reply.is(Reply.Kind.ANSWERED);
         boolean refused = reply.is(Reply.Kind.REFUSED);
         boolean predicted = reply.is(Reply.Kind.NOT_TRIED);
-        boolean silent = !pings && !refused;
-        boolean vxlan = route != null && route.kind() == PathInfo.Kind.VXLAN;
+        boolean silent = !seen.pings() && !refused;
+        boolean vxlan = seen.route() != null && seen.route().kind() == PathInfo.Kind.VXLAN;
         Diagnosis closed = atDestination(port.closed());
         Outcome closedPort =
                 closed != null && ProblemCode.LOCALHOST_ONLY.matches(closed)
@@ -79,7 +61,7 @@ record PathVerdict(
         Diagnosis absent = path.fault(ProblemCode.CONTAINER_MISSING, ProblemCode.CONTAINER_DOWN);
         return Stream.of(
                         new Row(answered, STALLS, pause),
-                        new Row(answered, STALLS, stall),
+                        new Row(answered, STALLS, seen.stall()),
                         new Row(answered, CONNECTED, null),
                         // The configuration forbids the connection.
                         new Row(true, NO_PATH, path.fault(ProblemCode.ADDRESS_CONFLICT)),
@@ -118,8 +100,8 @@ record PathVerdict(
                                 UNKNOWN,
                                 path.fault(ProblemCode.CONTAINER_FIREWALL)),
                         new Row(silent || !predicted, NO_PATH, broken),
-                        new Row(!predicted, NO_PATH, stall),
-                        new Row(predicted && closed == null, STALLS, stall),
+                        new Row(!predicted, NO_PATH, seen.stall()),
+                        new Row(predicted && closed == null, STALLS, seen.stall()),
                         new Row(
                                 silent
                                         && (predicted
@@ -136,7 +118,7 @@ record PathVerdict(
                         new Row(!silent || predicted, closedPort, closed),
                         new Row(predicted, STALLS, pause),
                         // The queue of connections of a paused server fills up.
-                        new Row(pings && reply.is(Reply.Kind.TIMED_OUT), NO_PATH, pause),
+                        new Row(seen.pings() && reply.is(Reply.Kind.TIMED_OUT), NO_PATH, pause),
                         new Row(predicted, UNKNOWN, port.unasked()),
                         new Row(predicted, CONNECTED, null),
                         new Row(
@@ -154,33 +136,38 @@ record PathVerdict(
     /// Whether the source answers no ping, and its own ping to another node has failed too. The
     /// source's node is this node, whose problems name no node.
     private boolean isSourceCutOff() {
-        Diagnosis silent = path.fault(ProblemCode.CONTAINER_FIREWALL);
+        Connection connection = seen.connection();
+        Diagnosis silent = seen.path().fault(ProblemCode.CONTAINER_FIREWALL);
         return silent != null
                 && silent.node() == null
                 && !connection.from().nodeName().equals(connection.to().nodeName())
-                && port.admitsPing();
+                && seen.port().admitsPing();
     }
 
     private @Nullable Diagnosis atDestination(@Nullable Diagnosis problem) {
-        return problem == null ? null : problem.on(connection.to().nodeName());
+        return problem == null ? null : problem.on(seen.connection().to().nodeName());
     }
 
     private Stream<Diagnosis> faults() {
-        boolean replied = pings || reply.isFromDestination();
-        return path.faults().stream()
+        boolean replied = seen.pings() || seen.reply().isFromDestination();
+        return seen.path().faults().stream()
                 .filter(it -> !replied || INFERRED.stream().noneMatch(code -> code.matches(it)));
     }
 
     /// @param self the name of this node
-    /// @param slow null unless the round trip is long
-    WhyReport report(String self, @Nullable Diagnosis slow) {
+    WhyReport report(String self) {
+        Connection connection = seen.connection();
+        Reply reply = seen.reply();
+        PortChecks.State port = seen.port();
+        PathInspection path = seen.path();
+        PathInfo route = seen.route();
         Row row = decide();
         List<Diagnosis> causes = Stream.ofNullable(row.cause).toList();
         List<Diagnosis> problems =
                 Stream.of(
                                 causes.stream(),
                                 Stream.ofNullable(path.silence()),
-                                Stream.ofNullable(slow),
+                                Stream.ofNullable(seen.slow()),
                                 faults(),
                                 path.others().stream())
                         .flatMap(it -> it)
@@ -193,7 +180,7 @@ record PathVerdict(
         List<String> evidence = new ArrayList<>(List.of(reply.text()));
         boolean assumesServer =
                 row.outcome == STALLS
-                        || (row.outcome == CONNECTED && (!pings || connection.isUdp()));
+                        || (row.outcome == CONNECTED && (!seen.pings() || connection.isUdp()));
         if (assumesServer && !answered && connection.hasPort() && port.listener() == null) {
             evidence.add(
                     "it is not known whether " + connection.to().name() + " listens on that port");
@@ -201,7 +188,8 @@ record PathVerdict(
         if (row.outcome == CONNECTED) {
             Stream.ofNullable(via)
                     .forEach(it -> evidence.add("the path between the nodes is " + it));
-            Stream.ofNullable(size).forEach(it -> evidence.add("packets of " + it + " bytes pass"));
+            Stream.ofNullable(seen.size())
+                    .forEach(it -> evidence.add("packets of " + it + " bytes pass"));
             Stream.ofNullable(port.rule())
                     .filter(_ -> port.admits())
                     .forEach(it -> evidence.add(it.summary()));
@@ -220,7 +208,7 @@ record PathVerdict(
                         reply.is(Reply.Kind.NOT_TRIED),
                         answered ? (Long) (reply.time().toNanos() / 1000) : null,
                         via,
-                        size);
+                        seen.size());
         return new WhyReport(
                 List.of(attempt),
                 evidence,

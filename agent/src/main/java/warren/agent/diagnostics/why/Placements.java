@@ -154,9 +154,7 @@ public record Placements(
                     Diagnosis.of(name + " is stopped on " + node)
                             .fix("start it on " + node, "docker start " + quoted)
                             .fix(readLog);
-            case PAUSED ->
-                    Diagnosis.of(name + " is paused on " + node)
-                            .fix(PathEndFacts.unpause(name, node));
+            case PAUSED -> Diagnosis.of(name + " is paused on " + node).fix(unpause(name, node));
             case ORPHANED ->
                     unattached
                             .because(
@@ -237,13 +235,15 @@ public record Placements(
     }
 
     /// Tells the user why the report is about `owner`.
-    static WhyReport note(String name, Target owner) {
-        return WhyReport.note(
-                owner.isNode()
-                        ? name + " uses the network of its host, and has no name of its own in DNS"
-                        : name
-                                + " is a sidecar of "
-                                + owner.name()
-                                + ", and has no name of its own in DNS");
+    static String note(String name, Target owner) {
+        return owner.isNode()
+                ? name + " uses the network of its host, and has no name of its own in DNS"
+                : name + " is a sidecar of " + owner.name() + ", and has no name of its own in DNS";
+    }
+
+    static Remedy unpause(String container, String node) {
+        return Remedy.of(
+                "resume " + container + " on " + node,
+                "docker unpause " + ShellText.quote(container));
     }
 }

@@ -40,7 +40,7 @@ record RemoteSource(LocalSource local, ConnectionResolver resolver, PortChecks p
                         source,
                         service,
                         "the agent of " + name + " does not answer",
-                        PathInspection.unasked(toNode));
+                        toNode.asSilentSource());
             }
             response =
                     ports.client()
@@ -66,24 +66,16 @@ record RemoteSource(LocalSource local, ConnectionResolver resolver, PortChecks p
     /// For a source whose node does not answer. Rules and ports are checked from here.
     private WhyReport predictAll(Target source, Service service, String reason, PathInspection path)
             throws IOException {
-        Destinations found = resolver.resolve(source, service);
-        List<WhyReport> parts =
-                new ArrayList<>(found.notes().stream().map(WhyReport::note).toList());
-        List<Connection> connections =
-                Replicas.limit(
-                        found.connections(), Replicas.MAX_DESTINATIONS, service.name(), parts);
+        Destinations found = resolver.resolve(source, service).limited(service.name());
+        List<WhyReport> parts = new ArrayList<>(List.of(WhyReport.notes(found.notes())));
         parts.addAll(
-                Replicas.inParallel(
-                        ports.client(),
-                        connections,
-                        it -> predict(it, Reply.notTried(reason), path)));
+                ports.client()
+                        .inParallel(
+                                found.connections(),
+                                it ->
+                                        local.decide(
+                                                Observation.untried(
+                                                        it, reason, ports.check(it), path))));
         return WhyReport.sum(parts);
-    }
-
-    private WhyReport predict(Connection connection, Reply reply, PathInspection unasked) {
-        PortChecks.State port = ports.check(connection);
-        PathInspection path = port.forbids(connection) ? PathInspection.WORKING : unasked;
-        return PathVerdict.predicted(connection, reply, port, path)
-                .report(resolver.targets().node(null).name(), null);
     }
 }

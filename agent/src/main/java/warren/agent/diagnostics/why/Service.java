@@ -98,7 +98,7 @@ record Service(String name, Ports ports) {
 
     @Override
     public String toString() {
-        String port = PathProblems.portSuffix(ports);
+        String port = Connection.portSuffix(ports);
         return (name.contains(":") && !port.isEmpty() ? "[" + name + "]" : name) + port;
     }
 }

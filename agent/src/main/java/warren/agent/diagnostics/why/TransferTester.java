@@ -24,7 +24,7 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathIns
     /// The size of a packet that fits any path.
     private static final int SMALL = 128;
 
-    /// See [PathVerdict] for the components.
+    /// See [Observation] for the components.
     record Result(@Nullable Integer size, @Nullable Diagnosis stall) {}
 
     /// @param open whether the tunnel works, and the configuration permits the connection

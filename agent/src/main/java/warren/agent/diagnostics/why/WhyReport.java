@@ -6,6 +6,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.control.Step;
 import warren.control.WhyResult;
@@ -53,14 +54,7 @@ record WhyReport(
     }
 
     static WhyReport note(String sentence) {
-        return new WhyReport(
-                List.of(),
-                List.of(sentence),
-                List.of(sentence),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of());
+        return notes(List.of(sentence));
     }
 
     /// Several attempts are shown as a table, which replaces the sentences about what each sent.
@@ -194,5 +188,22 @@ record WhyReport(
 
     private long count(Attempt.Outcome outcome) {
         return attempts.stream().filter(it -> it.outcome() == outcome).count();
+    }
+
+    /// Takes this failed test of a node as the state of every path whose source is on that node.
+    PathInspection asSilentSource() {
+        return new PathInspection(
+                null,
+                true,
+                causes.getFirst(),
+                List.of(),
+                others,
+                unrelated,
+                steps.stream().map(it -> CheckResult.of(it, null)).toList());
+    }
+
+    static WhyReport notes(List<String> sentences) {
+        return new WhyReport(
+                List.of(), sentences, sentences, List.of(), List.of(), List.of(), List.of());
     }
 }

@@ -115,15 +115,17 @@ class PathVerdictTest {
         var reply =
                 new Reply(answers ? Reply.Kind.ANSWERED : Reply.Kind.TIMED_OUT, "", Duration.ZERO);
         return new PathVerdict(
-                        connection(null),
-                        reply,
-                        PortChecks.State.unchecked(false),
-                        path,
-                        false,
-                        large ? null : PathProblems.blackHole("b", 1420, true),
-                        route,
-                        null)
-                .report("a", null)
+                        new Observation(
+                                connection(null),
+                                reply,
+                                PortChecks.State.unchecked(false),
+                                path,
+                                false,
+                                large ? null : PathProblems.blackHole("b", 1420, true),
+                                route,
+                                null,
+                                null))
+                .report("a")
                 .finish("a", "web");
     }
 
@@ -266,16 +268,18 @@ class PathVerdictTest {
                             List.of());
             var verdict =
                     new PathVerdict(
-                            connection(has.get(7) ? problem : null),
-                            new Reply(kind, "", Duration.ZERO),
-                            port,
-                            path,
-                            has.get(8),
-                            null,
-                            null,
-                            null);
+                            new Observation(
+                                    connection(has.get(7) ? problem : null),
+                                    new Reply(kind, "", Duration.ZERO),
+                                    port,
+                                    path,
+                                    has.get(8),
+                                    null,
+                                    null,
+                                    null,
+                                    null));
 
-            WhyResult why = verdict.report("a", null).finish("a", "web:80");
+            WhyResult why = verdict.report("a").finish("a", "web:80");
 
             boolean good = why.good();
             assertEquals(good, why.causeList().isEmpty(), verdict::toString);
@@ -294,14 +298,16 @@ class PathVerdictTest {
         var reply = new Reply(Reply.Kind.TIMED_OUT, "", Duration.ZERO);
         var verdict =
                 new PathVerdict(
-                        connection(null),
-                        reply,
-                        port,
-                        PathInspection.WORKING,
-                        true,
-                        null,
-                        null,
-                        null);
+                        new Observation(
+                                connection(null),
+                                reply,
+                                port,
+                                PathInspection.WORKING,
+                                true,
+                                null,
+                                null,
+                                null,
+                                null));
         assertEquals(full.on("b"), verdict.decide().cause());
     }
 }

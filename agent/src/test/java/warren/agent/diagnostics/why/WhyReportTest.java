@@ -24,15 +24,17 @@ class WhyReportTest {
         var reply = new Reply(Reply.Kind.ANSWERED, "answered", Duration.ofMillis(millis));
         var verdict =
                 new PathVerdict(
-                        PathVerdictTest.connection(null),
-                        reply,
-                        PortChecks.State.unchecked(false),
-                        PathInspection.WORKING,
-                        false,
-                        null,
-                        null,
-                        null);
-        return WhyReport.sum(List.of(WhyReport.note(note), verdict.report("a", null)));
+                        new Observation(
+                                PathVerdictTest.connection(null),
+                                reply,
+                                PortChecks.State.unchecked(false),
+                                PathInspection.WORKING,
+                                false,
+                                null,
+                                null,
+                                null,
+                                null));
+        return WhyReport.sum(List.of(WhyReport.note(note), verdict.report("a")));
     }
 
     @ParameterizedTest

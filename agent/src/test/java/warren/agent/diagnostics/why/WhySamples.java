@@ -44,7 +44,8 @@ public final class WhySamples {
                         occupied,
                         Set.of(),
                         Set.of("front", "back"));
-        return PathProblems.isolated(from, List.of(own), to, "back", networks, advice.remedy());
+        return ConnectionPlanner.isolation(
+                from, List.of(own), to, "back", networks, advice.remedy());
     }
 
     public static List<Diagnosis> all() {
