@@ -3,8 +3,8 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
+import warren.control.CheckLine;
 import warren.control.DoctorResult;
-import warren.control.Step;
 import warren.control.api.ReportText;
 import warren.control.api.Routes;
 
@@ -38,7 +38,7 @@ final class DoctorCommand {
     /// The agent's verdict repeats the first failed check, so a count takes its place.
     static void print(DoctorResult found, ReportText report) {
 
-        long failed = found.steps().stream().filter(Step::isBad).count();
+        long failed = found.steps().stream().filter(CheckLine::isBad).count();
         String count = failed + (failed == 1 ? " check failed" : " checks failed");
         report.paragraph("", failed == 0 ? found.verdict() : count);
         ExplanationText.printProblems(found.diagnoses(), report);

@@ -3,7 +3,7 @@ package warren.cli;
 
 import java.util.List;
 import java.util.stream.Stream;
-import warren.control.Step;
+import warren.control.CheckLine;
 import warren.control.api.Diagnosis;
 import warren.control.api.ReportText;
 import warren.control.text.Printable;
@@ -25,12 +25,12 @@ final class ExplanationText {
 
     /// Prints an empty line and a table of the steps, if there are any. A step whose problem is in
     /// `alreadyShown` only refers to that problem.
-    static void printSteps(List<Step> steps, List<Diagnosis> alreadyShown, ReportText report) {
+    static void printSteps(List<CheckLine> steps, List<Diagnosis> alreadyShown, ReportText report) {
         if (steps.isEmpty()) {
             return;
         }
         Table table = new Table("", "NODE", "CHECKED", "FOUND");
-        for (Step step : steps) {
+        for (CheckLine step : steps) {
             String text =
                     alreadyShown.stream()
                             .filter(it -> reports(step, it))
@@ -43,7 +43,7 @@ final class ExplanationText {
         table.print(report);
     }
 
-    private static boolean reports(Step step, Diagnosis problem) {
+    private static boolean reports(CheckLine step, Diagnosis problem) {
         var local =
                 new Diagnosis(
                         problem.code(),
@@ -56,7 +56,7 @@ final class ExplanationText {
                 .anyMatch(step.text()::equals);
     }
 
-    private static String mark(Step.State state) {
+    private static String mark(CheckLine.State state) {
         return switch (state) {
             case GOOD -> "ok";
             case BAD -> "BAD";

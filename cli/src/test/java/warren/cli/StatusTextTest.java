@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import warren.control.CheckLine;
 import warren.control.ContainerStatus;
 import warren.control.DoctorResult;
 import warren.control.FastPathStatus;
@@ -16,7 +17,6 @@ import warren.control.NodeStatus;
 import warren.control.PeerCount;
 import warren.control.PeerStatus;
 import warren.control.Status;
-import warren.control.Step;
 import warren.control.VersionCount;
 import warren.control.api.BuildInfo;
 import warren.control.api.Diagnosis;
@@ -197,11 +197,11 @@ final class StatusTextTest {
         var disk = new Diagnosis("disk", "the disk is full", List.of(), remedies, null);
         var log = new Diagnosis("log", "the log is full", List.of(), remedies, null);
         List<Diagnosis> problems = List.of(disk, log.on("b"));
-        List<Step> steps =
+        List<CheckLine> steps =
                 List.of(
-                        Step.bad("a", "state", disk.line()),
-                        Step.bad("b", "log", log.line()),
-                        Step.good(
+                        CheckLine.bad("a", "state", disk.line()),
+                        CheckLine.bad("b", "log", log.line()),
+                        CheckLine.good(
                                 "a", "tunnel", "the tunnel listens on its port and has two peers"));
         var found = new DoctorResult(false, disk.line(), steps, problems);
 

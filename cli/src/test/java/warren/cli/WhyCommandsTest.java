@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.control.Step;
+import warren.control.CheckLine;
 import warren.control.WhyResult;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
@@ -131,7 +131,7 @@ class WhyCommandsTest {
                 200,
                 new WhyResult(
                                 false,
-                                List.of(Step.bad("b", "rule", denied.line())),
+                                List.of(CheckLine.bad("b", "rule", denied.line())),
                                 "headline",
                                 List.of("note"),
                                 List.of(),

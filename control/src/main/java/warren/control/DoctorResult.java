@@ -8,12 +8,12 @@ import warren.control.text.Printable;
 
 /// The response to `warren doctor`.
 public record DoctorResult(
-        boolean good, String verdict, List<Step> steps, List<Diagnosis> diagnoses)
+        boolean good, String verdict, List<CheckLine> steps, List<Diagnosis> diagnoses)
         implements Explanation {
     public DoctorResult {
         verdict = Printable.of(verdict);
-        steps = Step.truncated(steps);
-        diagnoses = Step.truncated(diagnoses);
+        steps = CheckLine.truncated(steps);
+        diagnoses = CheckLine.truncated(diagnoses);
     }
 
     @Derived(3)

@@ -13,7 +13,7 @@ public interface Explanation extends Message {
     String verdict();
 
     /// The checks performed, in order.
-    List<Step> steps();
+    List<CheckLine> steps();
 
     /// The problems found, the most relevant first.
     List<Diagnosis> diagnoses();

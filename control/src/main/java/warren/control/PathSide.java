@@ -19,13 +19,13 @@ public record PathSide(
         String node,
         long clockMillis,
         @Nullable Long heardSeconds,
-        List<Step> steps,
+        List<CheckLine> steps,
         List<Diagnosis> diagnoses,
         @Nullable Boolean targetResponds)
         implements Message {
     public PathSide {
-        steps = Step.truncated(steps);
-        diagnoses = Step.truncated(diagnoses);
+        steps = CheckLine.truncated(steps);
+        diagnoses = CheckLine.truncated(diagnoses);
     }
 
     /// Version 0.3.0 reads no more diagnoses than there are findings.

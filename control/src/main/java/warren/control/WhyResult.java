@@ -17,7 +17,7 @@ import warren.control.text.Printable;
 /// @param related how many of the first diagnoses concern the path, including the causes
 public record WhyResult(
         boolean good,
-        List<Step> steps,
+        List<CheckLine> steps,
         String headline,
         List<String> evidence,
         List<String> notes,
@@ -27,12 +27,12 @@ public record WhyResult(
         int related)
         implements Explanation {
     public WhyResult {
-        steps = Step.truncated(steps);
+        steps = CheckLine.truncated(steps);
         headline = Printable.of(headline);
         evidence = evidence.stream().map(Printable::of).toList();
         notes = notes.stream().map(Printable::of).toList();
         attempts = List.copyOf(attempts);
-        diagnoses = Step.truncated(diagnoses);
+        diagnoses = CheckLine.truncated(diagnoses);
         causes = Math.clamp(causes, 0, diagnoses.size());
         related = Math.clamp(related, causes, diagnoses.size());
     }

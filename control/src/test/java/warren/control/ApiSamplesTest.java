@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import warren.control.api.CheckResponse;
 import warren.control.api.ErrorResponse;
 import warren.control.api.PortReport;
-import warren.control.api.StepResult;
 
 /// Reads the JSON that earlier releases wrote. `systemtest/wire-samples` creates the samples.
 final class ApiSamplesTest {
@@ -39,7 +39,7 @@ final class ApiSamplesTest {
                     Map.entry("RowDetail", MatrixRow.class),
                     Map.entry("SideDetail", PathSide.class),
                     Map.entry("StatusDetail", Status.class),
-                    Map.entry("StepDetail", StepResult.class),
+                    Map.entry("StepDetail", CheckResponse.class),
                     Map.entry("WhyDetail", WhyResult.class));
 
     /// The release sends these records only as part of one of the above.

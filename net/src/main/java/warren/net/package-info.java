@@ -4,7 +4,8 @@
 /// and the configuration and state of a WireGuard device and its peers. They fit a device in the
 /// kernel as well as one in userspace.
 ///
-/// A [warren.net.DeviceConfig] changes what it names and nothing else. A [warren.net.DeviceState]
+/// A [warren.net.InterfaceConfig] changes what it names and nothing else. A
+/// [warren.net.InterfaceState]
 /// is what a device reports. Keys are compared in constant time, never printed, and wiped by their
 /// owner.
 @NullMarked

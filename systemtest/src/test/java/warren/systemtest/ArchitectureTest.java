@@ -38,8 +38,8 @@ final class ArchitectureTest {
     /// describes the packages.
     private static final String PACKAGES =
             """
-            tunnel may use device uapi cipher relay files confine
-            tunnel.device may use packet uapi files
+            tunnel may use userspace uapi cipher relay files confine
+            tunnel.userspace may use packet uapi files
             tunnel.confine may use files
             tunnel.relay may use uapi files
             tunnel.files may use

@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import warren.control.CheckLine;
 import warren.control.DoctorResult;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.RefusedException;
-import warren.control.Step;
 import warren.control.WhyRequest;
 import warren.lab.AgentCalls;
 import warren.lab.WarrenNode;
@@ -49,7 +49,7 @@ record FaultAudit(FaultLab lab, Fault fault) {
                             answer.findings().stream().filter(this::isFalse).map(Finding::jsonText),
                             answer.steps().stream()
                                     .filter(step -> isFalse(step, answer))
-                                    .map(Step::jsonText))
+                                    .map(CheckLine::jsonText))
                     .map(text -> command + " on " + name + ": " + text)
                     .toList();
         } catch (RefusedException _) {
@@ -74,10 +74,10 @@ record FaultAudit(FaultLab lab, Fault fault) {
                         && !MAY_LEAVE.contains(finding.code()));
     }
 
-    private boolean isFalse(Step step, Explanation answer) {
+    private boolean isFalse(CheckLine step, Explanation answer) {
         boolean deniesDrops =
                 step.about().equals("firewall")
-                        && step.state() == Step.State.GOOD
+                        && step.state() == CheckLine.State.GOOD
                         && step.text().matches(".*\\bno\\b.*");
         boolean claimsNat = step.text().contains("NAT") && !step.text().startsWith("no ");
         return claimsNat

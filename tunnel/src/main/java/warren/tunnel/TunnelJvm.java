@@ -43,7 +43,7 @@ public final class TunnelJvm {
                     dontInline("warren.linux.crypto.CipherBurst::add"),
                     dontInline("warren.linux.libc.SystemCall::once"),
                     dontInline("warren.tunnel.cipher.*::*"),
-                    dontInline("warren.tunnel.device.*::*"),
+                    dontInline("warren.tunnel.userspace.*::*"),
                     dontInline("warren.tunnel.packet.Coalescer::add"),
                     dontInline("warren.tunnel.packet.InternetChecksum::sum"),
                     dontInline("warren.tunnel.packet.Segmenter::emit"),

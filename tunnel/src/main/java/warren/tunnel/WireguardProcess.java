@@ -17,13 +17,13 @@ import warren.linux.tun.Tun;
 import warren.tunnel.cipher.AeadChoice;
 import warren.tunnel.cipher.NativeCurves;
 import warren.tunnel.confine.Confinement;
-import warren.tunnel.device.Offloads;
-import warren.tunnel.device.Queues;
-import warren.tunnel.device.Shutdown;
-import warren.tunnel.device.TunnelOptions;
-import warren.tunnel.device.UserspaceDevice;
 import warren.tunnel.files.TimestampFiles;
 import warren.tunnel.uapi.UapiClient;
+import warren.tunnel.userspace.Offloads;
+import warren.tunnel.userspace.Queues;
+import warren.tunnel.userspace.Shutdown;
+import warren.tunnel.userspace.TunnelOptions;
+import warren.tunnel.userspace.UserspaceInterface;
 
 /// The command `warren wireguard`, a drop-in for `wireguard-go`: creates a WireGuard interface and
 /// runs it until its socket is removed, its interface is deleted, or a signal arrives.
@@ -146,7 +146,8 @@ public final class WireguardProcess {
 
     private int serve(TunnelOptions options, boolean reporting, @Nullable Runnable dropRoot)
             throws IOException {
-        UserspaceDevice device = UserspaceDevice.start(options, () -> open(options), dropRoot);
+        UserspaceInterface device =
+                UserspaceInterface.start(options, () -> open(options), dropRoot);
         Thread onSignal = new Thread(() -> endBySignal(device), "signal");
         Runtime.getRuntime().addShutdownHook(onSignal);
         if (reporting) {
@@ -183,7 +184,7 @@ public final class WireguardProcess {
 
     /// Takes the device down and exits with 0 after a signal, like `wireguard-go`; Java would exit
     /// with the signal's number.
-    private static void endBySignal(UserspaceDevice device) {
+    private static void endBySignal(UserspaceInterface device) {
         device.stop();
         device.awaitClosed();
         Runtime.getRuntime().halt(DONE);

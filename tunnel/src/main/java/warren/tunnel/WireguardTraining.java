@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import warren.linux.tun.TunPipe;
 import warren.linux.tun.VnetHeader;
-import warren.net.DeviceConfig;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -24,10 +24,10 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.tunnel.cipher.AeadChoice;
 import warren.tunnel.cipher.NativeCurves;
-import warren.tunnel.device.Offloads;
-import warren.tunnel.device.TunnelOptions;
-import warren.tunnel.device.UserspaceDevice;
 import warren.tunnel.uapi.UapiClient;
+import warren.tunnel.userspace.Offloads;
+import warren.tunnel.userspace.TunnelOptions;
+import warren.tunnel.userspace.UserspaceInterface;
 import warren.wireguard.Aead;
 import warren.wireguard.X25519;
 
@@ -85,8 +85,8 @@ public final class WireguardTraining {
         Path directory = Files.createTempDirectory("warren-training-");
         try (TunPipe left = TunPipe.open("train0");
                 TunPipe right = TunPipe.open("train1");
-                UserspaceDevice a = start(directory, "train0", left, aead, true);
-                UserspaceDevice b = start(directory, "train1", right, aead, false)) {
+                UserspaceInterface a = start(directory, "train0", left, aead, true);
+                UserspaceInterface b = start(directory, "train1", right, aead, false)) {
             configure(directory);
             awaitSession(left, right);
             if (nanos == 0) {
@@ -110,11 +110,11 @@ public final class WireguardTraining {
     }
 
     /// @param shared whether one thread serves both directions
-    private static UserspaceDevice start(
+    private static UserspaceInterface start(
             Path directory, String name, TunPipe pipe, Aead aead, boolean shared)
             throws IOException {
         var options = new TunnelOptions(name, aead, Offloads.ALL, 1, shared, directory, directory);
-        return UserspaceDevice.start(options, pipe::tun);
+        return UserspaceInterface.start(options, pipe::tun);
     }
 
     private static void configure(Path directory) throws IOException {
@@ -124,7 +124,7 @@ public final class WireguardTraining {
                         new UapiClient(directory.resolve("train0.sock")),
                         new UapiClient(directory.resolve("train1.sock")));
         for (int i = 0; i < 2; i++) {
-            DeviceConfig own = DeviceConfig.unchanged().withPrivateKey(keys.get(i));
+            InterfaceConfig own = InterfaceConfig.unchanged().withPrivateKey(keys.get(i));
             clients.get(i).set(own.withListenPort(0).replacingPeers());
         }
         for (int i = 0; i < 2; i++) {
@@ -132,7 +132,7 @@ public final class WireguardTraining {
             int port = clients.get(1 - i).get().listenPort();
             clients.get(i)
                     .set(
-                            DeviceConfig.unchanged()
+                            InterfaceConfig.unchanged()
                                     .withPeer(
                                             PeerConfig.of(peer)
                                                     .withEndpoint(

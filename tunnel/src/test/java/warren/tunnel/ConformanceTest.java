@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import warren.linux.tun.VnetHeader;
 import warren.tunnel.cipher.Backends;
-import warren.tunnel.device.Offloads;
 import warren.tunnel.packet.InnerStream;
+import warren.tunnel.userspace.Offloads;
 import warren.wireguard.JceAead;
 
 /// Whole devices, with each backend and with each offload missing: one device delivers exactly what

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.lab.Await;
 import warren.lab.Command;
-import warren.tunnel.device.Queues;
+import warren.tunnel.userspace.Queues;
 
 /// How tunnel processes start, follow their interface, and exit.
 @Tag("root")

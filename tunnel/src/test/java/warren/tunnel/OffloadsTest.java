@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.tunnel.cipher.AeadChoice;
 import warren.tunnel.cipher.Backends;
-import warren.tunnel.device.Offloads;
-import warren.tunnel.device.Queues;
+import warren.tunnel.userspace.Offloads;
+import warren.tunnel.userspace.Queues;
 
 class OffloadsTest {
     private static final String ALL = "tso,uso,gso,gro,coalesce";

@@ -14,18 +14,18 @@ import java.util.function.IntSupplier;
 import warren.lab.Await;
 import warren.linux.tun.TunPipe;
 import warren.linux.tun.VnetHeader;
-import warren.net.DeviceConfig;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 import warren.net.PrivateKey;
-import warren.tunnel.device.Offloads;
-import warren.tunnel.device.TunnelOptions;
-import warren.tunnel.device.UserspaceDevice;
 import warren.tunnel.packet.BatchLayout;
 import warren.tunnel.packet.Segmenter;
 import warren.tunnel.uapi.UapiClient;
+import warren.tunnel.userspace.Offloads;
+import warren.tunnel.userspace.TunnelOptions;
+import warren.tunnel.userspace.UserspaceInterface;
 import warren.wireguard.Aead;
 import warren.wireguard.X25519;
 
@@ -45,8 +45,8 @@ final class PipedPair implements AutoCloseable {
     private final Path directory;
     private final TunPipe leftPipe = TunPipe.open("left");
     private final TunPipe rightPipe = TunPipe.open("right");
-    private final UserspaceDevice left;
-    private final UserspaceDevice right;
+    private final UserspaceInterface left;
+    private final UserspaceInterface right;
 
     /// A frame to give to a device, with its header, and the packets that it represents.
     @SuppressWarnings("ArrayRecordComponent") // never compared or printed
@@ -114,12 +114,12 @@ final class PipedPair implements AutoCloseable {
         room.clear(TunnelOptions.DEFAULT_MTU);
     }
 
-    private UserspaceDevice start(String name, Aead aead, Offloads offloads, TunPipe pipe)
+    private UserspaceInterface start(String name, Aead aead, Offloads offloads, TunPipe pipe)
             throws IOException {
         // one thread for both directions on the left, two on the right
         boolean shared = name.equals("left");
         var options = new TunnelOptions(name, aead, offloads, 1, shared, directory, directory);
-        return UserspaceDevice.start(options, pipe::tun);
+        return UserspaceInterface.start(options, pipe::tun);
     }
 
     private void configure(String name, int number, FaultyLink wire) throws IOException {
@@ -131,7 +131,7 @@ final class PipedPair implements AutoCloseable {
                                 List.of(IpPrefix.parse("0.0.0.0/0"), IpPrefix.parse("::/0")));
         client(name)
                 .set(
-                        DeviceConfig.unchanged()
+                        InterfaceConfig.unchanged()
                                 .withPrivateKey(key(number))
                                 .withListenPort(0)
                                 .withPeer(peer));

@@ -36,18 +36,18 @@ import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
 import warren.linux.testing.PrivateNetwork;
 import warren.linux.tun.Tun;
-import warren.net.DeviceConfig;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 import warren.net.PrivateKey;
 import warren.tunnel.cipher.AeadChoice;
-import warren.tunnel.device.Offloads;
-import warren.tunnel.device.Queues;
-import warren.tunnel.device.TunnelOptions;
-import warren.tunnel.device.UserspaceDevice;
 import warren.tunnel.uapi.UapiClient;
+import warren.tunnel.userspace.Offloads;
+import warren.tunnel.userspace.Queues;
+import warren.tunnel.userspace.TunnelOptions;
+import warren.tunnel.userspace.UserspaceInterface;
 import warren.wireguard.X25519;
 
 /// Devices with several queues: whichever loop a packet passes, its flow arrives whole and in
@@ -121,8 +121,8 @@ class QueuesTest {
         try (PrivateNetwork left = PrivateNetwork.create("wtnq-left");
                 PrivateNetwork right = PrivateNetwork.create("wtnq-right")) {
             connect(left, right);
-            try (UserspaceDevice a = left.call(() -> device(A, QUEUES));
-                    UserspaceDevice b = right.call(() -> device(B, QUEUES))) {
+            try (UserspaceInterface a = left.call(() -> device(A, QUEUES));
+                    UserspaceInterface b = right.call(() -> device(B, QUEUES))) {
                 configure(left, A, 1);
                 configure(right, B, 2);
                 datagrams(left, right);
@@ -139,8 +139,8 @@ class QueuesTest {
         try (PrivateNetwork left = PrivateNetwork.create("wtnq-left");
                 PrivateNetwork right = PrivateNetwork.create("wtnq-right")) {
             connect(left, right);
-            try (UserspaceDevice _ = left.call(() -> device(A, QUEUES));
-                    UserspaceDevice _ = right.call(() -> device(B, QUEUES))) {
+            try (UserspaceInterface _ = left.call(() -> device(A, QUEUES));
+                    UserspaceInterface _ = right.call(() -> device(B, QUEUES))) {
                 configure(left, A, 1);
                 configure(right, B, 2);
                 UapiClient roaming = new UapiClient(directory.resolve("sockets/" + A + ".sock"));
@@ -150,7 +150,7 @@ class QueuesTest {
                     Map<String, Long> before = processorTime(B + "-rx");
                     // Below the ports that the kernel gives to the flows' own sockets.
                     for (int port = 22000; port < 22032; port++) {
-                        roaming.set(DeviceConfig.unchanged().withListenPort(port));
+                        roaming.set(InterfaceConfig.unchanged().withListenPort(port));
                         flows.exchange(next, 1);
                     }
                     assertTrue(busy(before, B + "-rx") > 1, "one loop received everything");
@@ -165,7 +165,7 @@ class QueuesTest {
     @Timeout(120)
     void manyPeersAreReceivedBySeveralLoops() throws Exception {
         List<PrivateNetwork> spokes = new ArrayList<>();
-        List<UserspaceDevice> devices = new ArrayList<>();
+        List<UserspaceInterface> devices = new ArrayList<>();
         try (PrivateNetwork hub = PrivateNetwork.create("wtnq-hub")) {
             List<PeerConfig> peers = new ArrayList<>();
             devices.add(hub.call(() -> device(B, QUEUES)));
@@ -187,9 +187,9 @@ class QueuesTest {
                 flows.exchange(next, ROUNDS);
                 assertTrue(busy(before, B + "-rx") > 1, "one loop received everything");
             }
-            assertTrue(devices.stream().allMatch(UserspaceDevice::isRunning));
+            assertTrue(devices.stream().allMatch(UserspaceInterface::isRunning));
         } finally {
-            for (UserspaceDevice device : devices) {
+            for (UserspaceInterface device : devices) {
                 device.close();
             }
             spokes.forEach(PrivateNetwork::close);
@@ -307,7 +307,7 @@ class QueuesTest {
         right.ip("link set " + far + " up");
     }
 
-    private UserspaceDevice device(String name, int queues) throws Exception {
+    private UserspaceInterface device(String name, int queues) throws Exception {
         TunnelOptions options =
                 new TunnelOptions(
                         name,
@@ -317,7 +317,7 @@ class QueuesTest {
                         false,
                         directory.resolve("sockets"),
                         directory.resolve("state"));
-        return UserspaceDevice.start(
+        return UserspaceInterface.start(
                 options, () -> Queues.open(options.name(), options.offloads(), options.queues()));
     }
 
@@ -330,8 +330,8 @@ class QueuesTest {
     private void configure(
             PrivateNetwork network, String name, int host, String address, List<PeerConfig> peers)
             throws Exception {
-        DeviceConfig config =
-                DeviceConfig.unchanged().withPrivateKey(key(host)).withListenPort(51820);
+        InterfaceConfig config =
+                InterfaceConfig.unchanged().withPrivateKey(key(host)).withListenPort(51820);
         for (PeerConfig peer : peers) {
             config = config.withPeer(peer);
         }

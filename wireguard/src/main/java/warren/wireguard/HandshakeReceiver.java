@@ -15,14 +15,14 @@ final class HandshakeReceiver {
     /// How many sources the limiter distinguishes. Our choice: 96 KiB.
     private static final int LIMITED_SOURCES = 4096;
 
-    private final Device device;
+    private final WireguardInterface device;
     private final CookieIssuer cookies;
     private final LongAdder handshakes = new LongAdder();
 
     @GuardedBy("limiter")
     private final HandshakeRateLimiter limiter;
 
-    HandshakeReceiver(Device device) {
+    HandshakeReceiver(WireguardInterface device) {
         this.device = device;
         this.cookies = new CookieIssuer(device.random());
         byte[] secret = new byte[Long.BYTES];

@@ -71,7 +71,8 @@ public final class Keypair {
     }
 
     /// Opens packets `from` to `to` (exclusive) of `batch`, each a whole transport message for this
-    /// keypair (see [Device#keypair]) that came from `source`: checks and decrypts in place, drops
+    /// keypair (see [WireguardInterface#keypair]) that came from `source`: checks and decrypts in
+    /// place, drops
     /// replays, validates the IP header, trims padding and checks the source address. Updates the
     /// peer's counters, timers, endpoint and slots once for the whole run, and renews an old
     /// session.

@@ -36,7 +36,7 @@ public final class Outbox {
         this(0);
     }
 
-    /// @param lane from 0, less than the [Device]'s number of lanes
+    /// @param lane from 0, less than the [WireguardInterface]'s number of lanes
     public Outbox(int lane) {
         this.lane = lane;
     }

@@ -13,7 +13,7 @@ import warren.net.PresharedKey;
 import warren.net.PublicKey;
 
 /// One remote public key: its configuration, counters, handshakes and sessions. Thread-safe;
-/// [Device] documents the order of locks.
+/// [WireguardInterface] documents the order of locks.
 public final class Peer {
     /// How long a replaced endpoint is not learnt again. The peer keeps sending from it until it
     /// learns of the change, and those packets must not revert the endpoint.
@@ -21,7 +21,7 @@ public final class Peer {
 
     private record ReplacedEndpoint(Endpoint endpoint, long untilNanos) {}
 
-    private final Device device;
+    private final WireguardInterface device;
     private volatile PublicKey publicKey;
     private final PeerHandshake handshake;
     private final KeypairSlots slots = new KeypairSlots();
@@ -45,7 +45,7 @@ public final class Peer {
     /// Whether a received packet has already triggered a rekey since the last completed handshake.
     private volatile boolean renewedOnReceive;
 
-    Peer(Device device, PublicKey publicKey) {
+    Peer(WireguardInterface device, PublicKey publicKey) {
         this.device = device;
         this.publicKey = publicKey;
         this.handshake = new PeerHandshake(device, this);
@@ -253,7 +253,7 @@ public final class Peer {
         }
     }
 
-    // --- handshakes, called by PeerHandshake and Device
+    // --- handshakes, called by PeerHandshake and WireguardInterface
 
     PeerHandshake handshake() {
         return handshake;
@@ -292,7 +292,7 @@ public final class Peer {
         sendKeepalive(arrival.outbox());
     }
 
-    // --- lifecycle, called by Device
+    // --- lifecycle, called by WireguardInterface
 
     void start(long nowNanos, Outbox outbox) {
         int seconds = timers.persistentSeconds();

@@ -14,7 +14,7 @@ import warren.net.PresharedKey;
 /// begin a handshake of the same peer. Callers pass in our static keys and hold the device's state
 /// lock.
 final class PeerHandshake {
-    private final Device device;
+    private final WireguardInterface device;
     private final Peer peer;
 
     /// When the next initiation may be sent: at most one in 5 s (whitepaper section 6.1).
@@ -42,7 +42,7 @@ final class PeerHandshake {
     @GuardedBy("this")
     private final Deadline floodLimit = new Deadline();
 
-    PeerHandshake(Device device, Peer peer) {
+    PeerHandshake(WireguardInterface device, Peer peer) {
         this.device = device;
         this.peer = peer;
         this.cookie = new PeerCookie(peer.publicKey());

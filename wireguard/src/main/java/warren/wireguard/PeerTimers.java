@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// "Anything" is an authenticated message of any type but a cookie reply. KEEPALIVE and
 /// NEW_HANDSHAKE run from the first event; the others start again with each.
 ///
-/// The data path only sets and clears deadlines; [Device#onTimer] runs the timers. Thread-safe.
+/// The data path only sets and clears deadlines; [WireguardInterface#onTimer] runs the timers.
+/// Thread-safe.
 final class PeerTimers {
     enum Due {
         RETRY_HANDSHAKE,

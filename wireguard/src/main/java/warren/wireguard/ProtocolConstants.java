@@ -48,7 +48,8 @@ final class ProtocolConstants {
     /// burst of many connections, and few enough to bound memory.
     static final int STAGED_PACKETS_MAX = 128;
 
-    /// What [Device#onTimer] returns if no timer is set: far enough ahead to be harmless.
+    /// What [WireguardInterface#onTimer] returns if no timer is set: far enough ahead to be
+    /// harmless.
     static final long IDLE_CHECK = TimeUnit.HOURS.toNanos(1);
 
     private ProtocolConstants() {}

@@ -123,7 +123,7 @@ class ConcurrencyTest {
 
     /// One device and its datagrams on the wire.
     private final class Side {
-        final Device device;
+        final WireguardInterface device;
         final Endpoint address;
         final ConcurrentLinkedQueue<byte[]> wire = new ConcurrentLinkedQueue<>();
         final AtomicLong delivered = new AtomicLong();
@@ -136,7 +136,7 @@ class ConcurrencyTest {
         private final Outbox rxOutbox = new Outbox();
         private final Outbox timerOutbox = new Outbox();
 
-        Side(Device device, Endpoint address) {
+        Side(WireguardInterface device, Endpoint address) {
             this.device = device;
             this.address = address;
         }

@@ -12,7 +12,8 @@ import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// A simulated node: a [Device], a loop that does what the tunnel's loops do, one packet at a time,
+/// A simulated node: a [WireguardInterface], a loop that does what the tunnel's loops do, one
+/// packet at a time,
 /// and the few things that a node keeps when it restarts.
 final class SimNode {
     static final int MTU = 1420;
@@ -42,7 +43,7 @@ final class SimNode {
     private final PacketBatch outbound = new PacketBatch(Arena.ofAuto().allocate(4096), 1);
     private final PacketBatch flushed = new PacketBatch(Arena.ofAuto().allocate(64 * 2048), 64);
     private final Outbox outbox = new Outbox();
-    private Device device;
+    private WireguardInterface device;
 
     SimNode(SimNetwork network, int number) {
         this.network = network;
@@ -63,7 +64,7 @@ final class SimNode {
                 wraps ? Long.MAX_VALUE - TimeUnit.HOURS.toNanos(1) : network.random.nextLong();
         clockOffsetNanos -= network.now();
         device =
-                new Device(
+                new WireguardInterface(
                         AEAD,
                         network.random::nextBytes,
                         new IncreasingTimestamps(this::wallClock, storedBound, this::store),
@@ -114,7 +115,7 @@ final class SimNode {
         return underlay;
     }
 
-    Device device() {
+    WireguardInterface device() {
         return device;
     }
 

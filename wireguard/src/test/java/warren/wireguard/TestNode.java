@@ -16,7 +16,8 @@ import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// A [Device] with an address and loops in memory around it. Its datagrams go to `sent`, its
+/// A [WireguardInterface] with an address and loops in memory around it. Its datagrams go to
+/// `sent`, its
 /// packets for the TUN device to `delivered`. Time is a field. Confined to the test.
 final class TestNode {
     static final int MTU = 1420;
@@ -36,7 +37,7 @@ final class TestNode {
         }
     }
 
-    final Device device;
+    final WireguardInterface device;
     final Outbox outbox = new Outbox();
     final ArrayDeque<Wire> sent = new ArrayDeque<>();
     final List<byte[]> delivered = new ArrayList<>();
@@ -60,7 +61,8 @@ final class TestNode {
             int lanes) {
         this.address = Endpoint.of(IpAddress.parse(address), 51820);
         this.device =
-                new Device(aead, lanes, random, timestamps, () -> Instant.EPOCH.plusNanos(now));
+                new WireguardInterface(
+                        aead, lanes, random, timestamps, () -> Instant.EPOCH.plusNanos(now));
         device.setPrivateKey(key);
         device.up(now, outbox);
         drain();

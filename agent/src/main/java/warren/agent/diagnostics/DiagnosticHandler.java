@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.doctor.JoinPortCheck;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Request;
-import warren.agent.diagnostics.why.PathEndInspector;
-import warren.agent.diagnostics.why.PathExplainer;
+import warren.agent.diagnostics.why.EndInspector;
+import warren.agent.diagnostics.why.Explainer;
 import warren.agent.diagnostics.why.Placements;
 import warren.agent.diagnostics.why.PortInspector;
 import warren.agent.host.DiagnosticDatagram;
@@ -25,9 +25,9 @@ import warren.net.IpAddress;
 /// packets, but none changes this node. Thread-safe.
 record DiagnosticHandler(
         JoinPortCheck joinPort,
-        PathEndInspector inspector,
+        EndInspector inspector,
         DiagnosticClient client,
-        PathExplainer explainer,
+        Explainer explainer,
         PathPing ping,
         PathMatrix matrix,
         PortInspector ports,

@@ -21,9 +21,9 @@ import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.PeerTester;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.diagnostics.why.ConnectionResolver;
-import warren.agent.diagnostics.why.PathEndInspector;
-import warren.agent.diagnostics.why.PathExplainer;
-import warren.agent.diagnostics.why.PathTester;
+import warren.agent.diagnostics.why.EndInspector;
+import warren.agent.diagnostics.why.Explainer;
+import warren.agent.diagnostics.why.Observer;
 import warren.agent.diagnostics.why.Placements;
 import warren.agent.diagnostics.why.PortChecks;
 import warren.agent.diagnostics.why.PortInspector;
@@ -55,7 +55,7 @@ public final class DiagnosticsFeature implements Feature {
     private final NodeMetrics metrics;
     private final RuleList ruleList;
     private final CancelledInvitations invitations;
-    private final PathExplainer explainer;
+    private final Explainer explainer;
     private final PathPing ping;
     private final PathMatrix matrix;
     private final DiagnosticHandler handler;
@@ -87,18 +87,17 @@ public final class DiagnosticsFeature implements Feature {
         var ports = new PortChecks(targets, client, ownPorts);
         this.ruleList = new RuleList(host, map, names, client);
         this.invitations = new CancelledInvitations(client, cancelledInvitations);
-        PathEndInspector inspector = new PathEndInspector(host, map, paths, hostChecks, devices);
+        EndInspector inspector = new EndInspector(host, map, paths, hostChecks, devices);
         var placements = new Placements(client, targets, docker::placement);
         PeerTester tester =
                 new PeerTester(
                         core, paths, client, core.config().tunnelPort(), core.host().instant());
         this.health = new HealthAssessor(core, paths, hostChecks, tester);
         this.explainer =
-                new PathExplainer(
+                new Explainer(
                         new ConnectionResolver(map, names, targets, client, docker::resolverFiles),
                         placements,
-                        new PathTester(
-                                host, map, report, inspector, client, tester, health, ports));
+                        new Observer(host, map, report, inspector, client, tester, health, ports));
         this.ping = new PathPing(host, map, report, client, targets);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
         var joinPort = new JoinPortCheck(host, map, client);

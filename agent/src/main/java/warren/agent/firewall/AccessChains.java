@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.firewall.AccessFilters.Permit;
 import warren.agent.firewall.AccessFilters.Target;
 import warren.agent.firewall.NftScript.Hook;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -66,7 +66,9 @@ final class AccessChains {
         this.script = script;
         this.filters = filters;
         this.nodeLinks =
-                vxlan ? List.of("$tunnel", NftScript.quote(VxlanDevice.NAME)) : List.of("$tunnel");
+                vxlan
+                        ? List.of("$tunnel", NftScript.quote(VxlanInterface.NAME))
+                        : List.of("$tunnel");
 
         this.families =
                 List.of(

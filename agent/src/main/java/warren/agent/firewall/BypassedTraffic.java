@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.NodeNetwork;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.linux.ruleset.BaseChain;
 import warren.linux.ruleset.Field;
 import warren.linux.ruleset.FilterRule;
@@ -92,7 +92,7 @@ record BypassedTraffic(
                 inbound ? Field.INPUT_LINK : Field.OUTPUT_LINK, List.of(Range.link(link.name())));
         fields.put(Field.LOCAL_DESTINATION, List.of(Range.of(inbound ? 1 : 0)));
         fields.put(Field.SOURCE_PORT, List.of(VXLAN_SOURCE_PORTS, Range.of(probePort)));
-        fields.put(Field.DESTINATION_PORT, List.of(Range.of(VxlanDevice.PORT)));
+        fields.put(Field.DESTINATION_PORT, List.of(Range.of(VxlanInterface.PORT)));
         if (!inbound) {
             return new BypassedTraffic(
                     false, fields, Set.of("output", "postrouting"), List.of(), true);

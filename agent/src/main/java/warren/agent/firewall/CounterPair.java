@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import warren.agent.firewall.NftScript.Hook;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.linux.netfilter.Nftables;
 import warren.net.port.FixedPorts;
 import warren.net.port.Loopback;
@@ -72,7 +72,7 @@ enum CounterPair {
                     "wr_vxlan_peers",
                     "typeof ip saddr",
                     senders.stream().map(NftRuleset.VxlanSender::address));
-            String probe = ProbeRules.MAGIC + " udp dport " + VxlanDevice.PORT;
+            String probe = ProbeRules.MAGIC + " udp dport " + VxlanInterface.PORT;
             VXLAN_IN.addInput(script, probe + " ip saddr @wr_vxlan_peers");
             VXLAN_OUT.addOutput(script, probe + " ip daddr @wr_vxlan_peers");
         }

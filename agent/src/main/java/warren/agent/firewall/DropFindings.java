@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import warren.agent.kernel.NodeNetwork;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.Diagnosis;
 import warren.control.text.NameList;
@@ -100,8 +100,8 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
                             "inbound",
                             AcceptRule.inboundFrom(
                                     NftRuleset.VxlanSender.subnets(rules.vxlanSenders()),
-                                    VxlanDevice.PORT));
-            case VXLAN_OUT -> vxlan("outbound", AcceptRule.outboundTo(VxlanDevice.PORT));
+                                    VxlanInterface.PORT));
+            case VXLAN_OUT -> vxlan("outbound", AcceptRule.outboundTo(VxlanInterface.PORT));
             case DNS ->
                     dns(
                             rules.devices().all().isEmpty()
@@ -132,7 +132,7 @@ record DropFindings(NftRuleset rules, FirewallCommands firewalls) {
         return finding(
                         ProblemCode.VXLAN_BLOCKED,
                         "firewall drops " + direction + " VXLAN",
-                        "allow UDP " + VxlanDevice.PORT,
+                        "allow UDP " + VxlanInterface.PORT,
                         wanted)
                 .because(direction + " traffic uses WireGuard instead");
     }

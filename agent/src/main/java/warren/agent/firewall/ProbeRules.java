@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import warren.agent.firewall.NftScript.Hook;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.cluster.probe.Probe;
 import warren.tunnel.relay.RelayOptions;
 
@@ -45,7 +45,7 @@ final class ProbeRules {
     static void addIncoming(NftScript script, NftRuleset.Ports ports, boolean vxlan) {
         Set<Integer> shared = new TreeSet<>(List.of(NftRuleset.INSIDE_PORT, ports.tunnel()));
         if (vxlan) {
-            shared.add(VxlanDevice.PORT);
+            shared.add(VxlanInterface.PORT);
         }
         script.add(Hook.LATE_INPUT, MAGIC + " jump wr_probe_in");
         script.add(Hook.LATE_INPUT, DISGUISED + " jump wr_probe_in");

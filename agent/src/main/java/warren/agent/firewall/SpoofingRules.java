@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import warren.agent.firewall.NftScript.Hook;
 import warren.agent.kernel.NodeNetwork;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.net.IpAddress;
 
 /// Anti-spoofing: overlay addresses appear only on Warren's interfaces, and each container sends
@@ -84,9 +84,9 @@ final class SpoofingRules {
                 """);
         script.add("wr_ip_options", IP_OPTIONS);
         script.add("wr_too_big", TOO_BIG);
-        VxlanRules.add(script, VxlanDevice.vni(rules.nodes()), senders);
+        VxlanRules.add(script, VxlanInterface.vni(rules.nodes()), senders);
         if (!senders.isEmpty()) {
-            inside.add(VxlanDevice.NAME);
+            inside.add(VxlanInterface.NAME);
         }
         script.add(Hook.PREROUTING, "iifname $tunnel goto wr_from_tunnel");
         script.add(

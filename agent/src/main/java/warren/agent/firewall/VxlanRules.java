@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import warren.agent.firewall.NftScript.Hook;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -25,7 +25,7 @@ final class VxlanRules {
     private VxlanRules() {}
 
     static void add(NftScript script, int vni, List<NftRuleset.VxlanSender> senders) {
-        String ours = "udp dport %d @th,96,24 %d ".formatted(VxlanDevice.PORT, vni);
+        String ours = "udp dport %d @th,96,24 %d ".formatted(VxlanInterface.PORT, vni);
         if (senders.isEmpty()) {
             // Peers may still trust this node, and would accept what a container sends through NAT.
             script.add(Hook.PREROUTING, ours + "$drop");
@@ -55,7 +55,7 @@ final class VxlanRules {
         script.add("wr_vxlan_forged", "$drop");
         script.add(
                 Hook.PREROUTING,
-                "iifname " + NftScript.quote(VxlanDevice.NAME) + " goto wr_from_vxlan");
+                "iifname " + NftScript.quote(VxlanInterface.NAME) + " goto wr_from_vxlan");
         script.add(
                 "wr_from_vxlan",
                 """

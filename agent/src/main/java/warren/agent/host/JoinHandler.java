@@ -3,8 +3,8 @@ package warren.agent.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.net.IpAddress;
 
 /// Serves the join port: answers joining nodes and admits them. Thread-safe.
@@ -18,5 +18,5 @@ public interface JoinHandler {
     /// tunnel.
     ///
     /// @param source the address from which it connected
-    void install(JoinStep.Install wanted, IpAddress source) throws IOException;
+    void install(JoinAction.Install wanted, IpAddress source) throws IOException;
 }

@@ -24,9 +24,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.kernel.PortHolder;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinLimiter;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.cluster.node.NodeId;
 import warren.net.IpAddress;
 import warren.net.limit.PendingConnections;
@@ -241,7 +241,7 @@ final class JoinListener implements JoinPort {
                     return; // a test of the port, as by a peer's `doctor`, is no failed join
                 }
                 began = true;
-                List<JoinStep> steps =
+                List<JoinAction> steps =
                         read < 0
                                 ? responder.onEnd()
                                 : responder.onBytes(Arrays.copyOf(chunk, read));
@@ -255,25 +255,25 @@ final class JoinListener implements JoinPort {
             return !limited;
         }
 
-        private void execute(Iterator<JoinStep> steps) throws IOException {
+        private void execute(Iterator<JoinAction> steps) throws IOException {
             OutputStream out = socket.getOutputStream();
             while (steps.hasNext()) {
                 switch (steps.next()) {
-                    case JoinStep.Send(byte[] bytes) -> out.write(bytes);
-                    case JoinStep.Install install -> admit(install);
-                    case JoinStep.Failed _ when limited -> signalBusy();
-                    case JoinStep.Failed(_, String message, _) -> {
+                    case JoinAction.Send(byte[] bytes) -> out.write(bytes);
+                    case JoinAction.Install install -> admit(install);
+                    case JoinAction.Failed _ when limited -> signalBusy();
+                    case JoinAction.Failed(_, String message, _) -> {
                         logFailure(source, message);
                         finished = true;
                     }
-                    case JoinStep.Done _ -> {
+                    case JoinAction.Done _ -> {
                         NodeId holder = responder.grantee();
                         if (holder != null) {
                             limiter.redeemed(source, holder);
                         }
                         finished = true;
                     }
-                    case JoinStep.Joined _ ->
+                    case JoinAction.Joined _ ->
                             throw new IllegalStateException("a responder does not join");
                 }
             }
@@ -281,7 +281,7 @@ final class JoinListener implements JoinPort {
 
         /// Admits the node. Its connection is no longer pending, and counts against [#MAX_JOINERS]
         /// until the whole response is written.
-        private void admit(JoinStep.Install wanted) throws IOException {
+        private void admit(JoinAction.Install wanted) throws IOException {
             if (!pending.remove(socket)
                     || !limiter.admit(System.nanoTime())
                     || !joinPermits.tryAcquire()) {

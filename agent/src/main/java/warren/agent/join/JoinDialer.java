@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.host.Host;
 import warren.agent.host.JoinConnection;
 import warren.agent.join.JoinAddress.Target;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
-import warren.cluster.join.JoinStep;
 import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
@@ -48,7 +48,7 @@ public record JoinDialer(
     /// @param responder see [JoinAddress.Target#address]
     /// @param lifetime see [JoinInitiator#secretLifetime]
     public record Welcome(
-            JoinStep.Joined joined,
+            JoinAction.Joined joined,
             JoinAddress at,
             @Nullable IpAddress responder,
             @Nullable SecretLifetime lifetime) {}
@@ -146,24 +146,24 @@ public record JoinDialer(
             if (newerRecord != null) {
                 initiator.showNewerRecord(newerRecord);
             }
-            JoinStep.Joined joined = runExchange(connection, initiator);
+            JoinAction.Joined joined = runExchange(connection, initiator);
             return new Welcome(joined, seed, target.address(), initiator.secretLifetime());
         }
     }
 
-    private static JoinStep.Joined runExchange(JoinConnection connection, JoinInitiator initiator)
+    private static JoinAction.Joined runExchange(JoinConnection connection, JoinInitiator initiator)
             throws IOException {
-        List<JoinStep> steps = initiator.start();
+        List<JoinAction> steps = initiator.start();
         while (true) {
-            for (JoinStep step : steps) {
+            for (JoinAction step : steps) {
                 switch (step) {
-                    case JoinStep.Send(byte[] bytes) -> connection.write(bytes);
-                    case JoinStep.Joined joined -> {
+                    case JoinAction.Send(byte[] bytes) -> connection.write(bytes);
+                    case JoinAction.Joined joined -> {
                         return joined;
                     }
-                    case JoinStep.Failed(JoinFailure reason, String message, long sequence) ->
+                    case JoinAction.Failed(JoinFailure reason, String message, long sequence) ->
                             throw failure(reason, message, sequence);
-                    case JoinStep.Install _, JoinStep.Done _ ->
+                    case JoinAction.Install _, JoinAction.Done _ ->
                             throw new IllegalStateException("an initiator does not install peers");
                 }
             }

@@ -26,8 +26,8 @@ import warren.agent.store.SavedNode;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.cluster.join.JoinToken;
 import warren.cluster.join.Redemption;
 import warren.cluster.join.SecretLifetime;
@@ -201,7 +201,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     }
 
     @Override
-    public void install(JoinStep.Install wanted, IpAddress source) throws IOException {
+    public void install(JoinAction.Install wanted, IpAddress source) throws IOException {
         NodeRecord record = wanted.newcomer().record();
         boolean known = gossip.isMember(record.id());
         // Every node that has been a member has claimed addresses.

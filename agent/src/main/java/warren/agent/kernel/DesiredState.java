@@ -17,7 +17,7 @@ import warren.net.IpPrefix;
 /// @param settings per-link sysctls
 /// @param addresses all addresses of Warren's links, except the kernel's link-local ones
 /// @param routes all routes with Warren's protocol number
-/// @param peers all peers of the [VxlanDevice], which is deleted if it is not among the links
+/// @param peers all peers of the [VxlanInterface], which is deleted if it is not among the links
 public record DesiredState(
         List<DesiredLink> links,
         List<Setting> settings,

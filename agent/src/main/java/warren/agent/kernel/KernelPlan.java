@@ -152,7 +152,7 @@ public final class KernelPlan {
     }
 
     private void formerPeers() {
-        Link device = VxlanDevice.find(actual);
+        Link device = VxlanInterface.find(actual);
         if (device == null) {
             return;
         }

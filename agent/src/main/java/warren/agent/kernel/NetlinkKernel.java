@@ -79,7 +79,7 @@ public final class NetlinkKernel implements Kernel {
         }
         List<Link> links = rtnetlink.links();
         Snapshot without = new Snapshot(links, rtnetlink.addresses(), routes, rules, List.of());
-        Link device = VxlanDevice.find(without);
+        Link device = VxlanInterface.find(without);
         return device == null
                 ? without
                 : new Snapshot(links, without.addresses(), routes, rules, peers(device.index()));

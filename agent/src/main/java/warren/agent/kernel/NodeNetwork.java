@@ -19,7 +19,7 @@ import warren.paths.TunnelMtu;
 /// [#desiredState] is pure.
 ///
 /// @param tunnel the tunnel's link
-/// @param vxlan the [VxlanDevice]; null if no peer uses it
+/// @param vxlan the [VxlanInterface]; null if no peer uses it
 /// @param mtu of the tunnel and of every container: the largest of all paths
 /// @param nodes the prefix of all node addresses
 /// @param nodeAddress this node's own

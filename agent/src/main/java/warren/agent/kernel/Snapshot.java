@@ -12,7 +12,7 @@ import warren.linux.route.Rule;
 
 /// The network stack at one moment. Immutable.
 ///
-/// @param peers those of the [VxlanDevice]
+/// @param peers those of the [VxlanInterface]
 public record Snapshot(
         List<Link> links,
         List<AssignedAddress> addresses,

@@ -4,7 +4,7 @@ package warren.agent.kernel;
 import warren.linux.route.MacAddress;
 import warren.net.IpAddress;
 
-/// A node that is reached through the [VxlanDevice]: a neighbour entry and its FDB entry.
+/// A node that is reached through the [VxlanInterface]: a neighbour entry and its FDB entry.
 /// Immutable.
 ///
 /// @param link index of the device
@@ -15,7 +15,7 @@ public record VxlanPeer(int link, IpAddress gateway, MacAddress linkAddress, IpA
 
     /// @param node its address in the tunnel
     static VxlanPeer of(int link, IpAddress node, IpAddress remote) {
-        return new VxlanPeer(link, gateway(node), VxlanDevice.mac(node), remote);
+        return new VxlanPeer(link, gateway(node), VxlanInterface.mac(node), remote);
     }
 
     /// @param node its address in the tunnel

@@ -12,7 +12,7 @@ import warren.agent.host.Deadlines;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.NodeId;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 import warren.net.KeyChange;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
@@ -52,11 +52,12 @@ public final class KeySwitch {
         this.self = self;
     }
 
-    /// Applies the key changes that the device can make in place. [DeviceWriter] applies the rest.
+    /// Applies the key changes that the device can make in place. [InterfaceWriter] applies the
+    /// rest.
     public Result apply(
             PrivateKey key,
             List<DesiredPeer> desiredPeers,
-            DeviceState state,
+            InterfaceState state,
             Map<NodeId, PeerState> peers,
             Instant now,
             long nowNanos) {

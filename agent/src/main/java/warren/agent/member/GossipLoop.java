@@ -26,7 +26,7 @@ import warren.agent.store.SavedNode;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.gossip.GossipDrop;
 import warren.cluster.gossip.GossipEvent;
-import warren.cluster.join.JoinStep;
+import warren.cluster.join.JoinAction;
 import warren.cluster.node.DroppedMember;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
@@ -335,7 +335,7 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     /// Adds the nodes, secrets and evictions that a member sent in response to our join.
-    public void welcomed(JoinStep.Joined joined) throws IOException {
+    public void welcomed(JoinAction.Joined joined) throws IOException {
         loop.run(
                 () -> {
                     gossip.welcomed(joined, host.nanoTime());

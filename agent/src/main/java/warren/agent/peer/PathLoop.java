@@ -26,7 +26,7 @@ import warren.agent.host.Loop;
 import warren.agent.host.ProbeSocket;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.map.NetworkMap;
-import warren.agent.tunnel.DevicePeers;
+import warren.agent.tunnel.InterfacePeers;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -34,8 +34,8 @@ import warren.cluster.node.WireguardKeys;
 import warren.cluster.probe.KeyNotice;
 import warren.cluster.probe.Probe;
 import warren.control.api.Diagnosis;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
@@ -190,8 +190,8 @@ public final class PathLoop {
 
     /// Takes the device's state, which the caller may wipe afterwards. Waits up to a second for the
     /// snapshot to reflect it, so that a new peer is added together with its endpoint.
-    public void observe(DeviceState device) {
-        Map<NodeId, PeerState> states = DevicePeers.byNode(cluster, device);
+    public void observe(InterfaceState device) {
+        Map<NodeId, PeerState> states = InterfacePeers.byNode(cluster, device);
         PrivateKey key = copy(device.privateKey());
         if (!loop.offer(() -> observe(states, key)) && key != null) {
             key.destroy();

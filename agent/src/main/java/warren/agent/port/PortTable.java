@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.dns.LinuxDnsListeners;
 import warren.agent.host.AgentSocket;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.problem.ProblemCode;
 import warren.agent.setting.SettingValues;
 import warren.agent.setting.Settings;
@@ -60,7 +60,7 @@ public final class PortTable {
         if (values.get(Settings.RELAY) > 0) {
             entries.add(new Entry("`relay`", UDP, RelayOptions.PORT, null, false));
         }
-        entries.add(new Entry("VXLAN for `trust`", UDP, VxlanDevice.PORT, null, false));
+        entries.add(new Entry("VXLAN for `trust`", UDP, VxlanInterface.PORT, null, false));
         entries.add(new Entry("WebSocket's loopback port", UDP, Loopback.PORT, null, false));
         entries.add(new Entry("DNS", UDP, LOCAL_DNS.port(), LOCAL_DNS, false));
         entries.add(new Entry("DNS", TCP, LOCAL_DNS.port(), LOCAL_DNS, false));

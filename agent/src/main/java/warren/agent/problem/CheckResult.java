@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.control.CheckLine;
+import warren.control.CheckLine.State;
 import warren.control.PathSide;
-import warren.control.Step;
-import warren.control.Step.State;
+import warren.control.api.CheckResponse;
 import warren.control.api.Diagnosis;
-import warren.control.api.StepResult;
 
 /// The result of any health check or test. Diagnostics use only this type, and convert it to
 /// the API's steps at the end.
@@ -79,16 +79,16 @@ public record CheckResult(
     /// One step for each finding, and for each result without findings.
     ///
     /// @param self this node's name
-    public static List<Step> steps(String self, List<CheckResult> checks) {
-        List<Step> steps = new ArrayList<>();
+    public static List<CheckLine> steps(String self, List<CheckResult> checks) {
+        List<CheckLine> steps = new ArrayList<>();
         for (CheckResult check : checks) {
             String node = Objects.requireNonNullElse(check.node, self);
             if (check.findings.isEmpty()) {
-                steps.add(new Step(node, check.about, check.state, check.summary));
+                steps.add(new CheckLine(node, check.about, check.state, check.summary));
             }
             for (Diagnosis finding : check.findings) {
                 steps.add(
-                        new Step(
+                        new CheckLine(
                                 node,
                                 check.about,
                                 stateOf(true, List.of(finding)),
@@ -99,14 +99,14 @@ public record CheckResult(
     }
 
     /// This result, for the node that has asked for the check.
-    public StepResult toMessage(String self) {
-        return new StepResult(
+    public CheckResponse toMessage(String self) {
+        return new CheckResponse(
                 steps(self, List.of(this)).getFirst(),
                 findings.isEmpty() ? null : findings.getFirst());
     }
 
     /// @param finding counts only if the step is bad
-    public static CheckResult of(Step step, @Nullable Diagnosis finding) {
+    public static CheckResult of(CheckLine step, @Nullable Diagnosis finding) {
         List<Diagnosis> findings = step.isBad() && finding != null ? List.of(finding) : List.of();
         return new CheckResult(step.about(), step.state(), step.text(), findings, step.node());
     }

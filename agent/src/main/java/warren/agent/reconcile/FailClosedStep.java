@@ -21,7 +21,7 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.PolicyRules;
 import warren.agent.kernel.Snapshot;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.map.NetworkMap;
 import warren.linux.route.Link;
 
@@ -157,7 +157,7 @@ final class FailClosedStep {
     private List<Integer> links(NetworkMap map, Snapshot snapshot, Link tunnel, Filters present) {
         Map<String, Link> byName = snapshot.linksByName();
         List<Integer> links = new ArrayList<>(List.of(tunnel.index()));
-        for (String name : List.of(VxlanDevice.NAME, NodeNetwork.DEVICE_LINK)) {
+        for (String name : List.of(VxlanInterface.NAME, NodeNetwork.DEVICE_LINK)) {
             Link link = byName.get(name);
             if (link != null && Snapshot.isOurs(link)) {
                 links.add(link.index());

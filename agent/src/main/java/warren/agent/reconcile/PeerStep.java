@@ -11,7 +11,7 @@ import warren.agent.map.NetworkMap;
 import warren.agent.map.Presence;
 import warren.agent.peer.PathLoop;
 import warren.cluster.node.NodeId;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 import warren.paths.Contact;
 
 /// Updates the tunnel's key and peers, with the paths that path discovery selects from the
@@ -47,7 +47,7 @@ public record PeerStep(
     }
 
     private NetworkMap apply(NetworkMap planned) throws IOException {
-        DeviceState state = host.tunnel().state();
+        InterfaceState state = host.tunnel().state();
         try {
             paths.observe(state);
             map.setPaths(paths.snapshot());
@@ -68,7 +68,7 @@ public record PeerStep(
 
     /// Hands the tunnel's counters to path discovery.
     void observe() throws IOException {
-        DeviceState state = host.tunnel().state();
+        InterfaceState state = host.tunnel().state();
         paths.observe(state);
         state.destroy();
     }

@@ -13,15 +13,15 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.key.KeySwitch;
 import warren.agent.map.NetworkMap;
 import warren.agent.tunnel.DesiredPeer;
-import warren.agent.tunnel.DevicePeers;
-import warren.agent.tunnel.DeviceWriter;
+import warren.agent.tunnel.InterfacePeers;
+import warren.agent.tunnel.InterfaceWriter;
 import warren.agent.tunnel.KeyOwners;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.TunnelKeys;
 import warren.agent.tunnel.TunnelLink;
 import warren.cluster.node.NodeId;
 import warren.linux.route.Link;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -35,7 +35,7 @@ public final class TunnelStep {
     private final KeyOwners owners;
     private final DesiredPeers desired;
     private final KeySwitch keySwitch;
-    private final DeviceWriter writer;
+    private final InterfaceWriter writer;
     private PrivateKey privateKey;
     private PublicKey ownKey;
 
@@ -55,7 +55,7 @@ public final class TunnelStep {
         this.owners = owners;
         this.desired = new DesiredPeers(keys, owners);
         this.keySwitch = new KeySwitch(tunnel, self);
-        this.writer = new DeviceWriter(tunnel, listenPort, owners);
+        this.writer = new InterfaceWriter(tunnel, listenPort, owners);
         this.privateKey = privateKey;
         this.ownKey = new X25519().publicKey(privateKey);
     }
@@ -82,7 +82,7 @@ public final class TunnelStep {
     }
 
     private List<PeerState> currentPeers() throws IOException {
-        DeviceState state = tunnel.state();
+        InterfaceState state = tunnel.state();
         state.destroy();
         return state.peers();
     }
@@ -109,22 +109,22 @@ public final class TunnelStep {
     boolean apply(
             NetworkMap map,
             Function<NodeId, Contact> contacts,
-            DeviceState state,
+            InterfaceState state,
             Instant now,
             long nowNanos)
             throws IOException {
         List<DesiredPeer> wanted = desiredPeers(map, contacts, now, nowNanos);
         owners.observe(state.peers());
-        Map<NodeId, PeerState> peers = DevicePeers.byNode(map.cluster().id(), state);
+        Map<NodeId, PeerState> peers = InterfacePeers.byNode(map.cluster().id(), state);
         KeySwitch.Result switched =
                 keySwitch.apply(privateKey, wanted, state, peers, now, nowNanos);
         if (!switched.changed()) {
             return writer.write(privateKey, wanted, state, peers, switched.recreate())
                     || !Objects.equals(privateKey, state.privateKey());
         }
-        DeviceState after = tunnel.state();
+        InterfaceState after = tunnel.state();
         try {
-            Map<NodeId, PeerState> rekeyed = DevicePeers.byNode(map.cluster().id(), after);
+            Map<NodeId, PeerState> rekeyed = InterfacePeers.byNode(map.cluster().id(), after);
             boolean _ = writer.write(privateKey, wanted, after, rekeyed, Set.of());
             return true;
         } finally {

@@ -17,7 +17,7 @@ import warren.agent.kernel.Change;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.PortHolder;
 import warren.agent.kernel.Snapshot;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.kernel.VxlanPeer;
 import warren.agent.map.LiveMap;
 import warren.agent.map.NetworkMap;
@@ -71,7 +71,7 @@ public final class VxlanStep {
     /// @param trusted the trusted subnets that this node is on
 
     void publish(Snapshot snapshot, List<IpPrefix> trusted) {
-        ready = snapshot.link(VxlanDevice.NAME) != null;
+        ready = snapshot.link(VxlanInterface.NAME) != null;
         Map<NodeId, IpAddress> before = inherited == null ? remotes(snapshot) : inherited;
         inherited = before;
         map.update(local -> local.withVxlan(trusted, before));
@@ -155,11 +155,11 @@ public final class VxlanStep {
             return unsupported(NftFeature.FIB.lack());
         }
         try {
-            VxlanDevice.ensure(kernel, snapshot, nodes, self);
+            VxlanInterface.ensure(kernel, snapshot, nodes, self);
             return null;
         } catch (NetlinkException e) {
             return e.errno() == Errno.EADDRINUSE
-                    ? portTaken(PortHolder.UDP.name(VxlanDevice.PORT))
+                    ? portTaken(PortHolder.UDP.name(VxlanInterface.PORT))
                     : unsupported("cannot create a VXLAN interface: " + Errno.describe(e.errno()));
         } catch (IOException e) {
             return unsupported("cannot create a VXLAN interface: " + e.getMessage());
@@ -167,7 +167,7 @@ public final class VxlanStep {
     }
 
     static Diagnosis portTaken(String holder) {
-        return unused(holder + " uses UDP port " + VxlanDevice.PORT, "stop that program");
+        return unused(holder + " uses UDP port " + VxlanInterface.PORT, "stop that program");
     }
 
     static Diagnosis unsupported(String reason) {
@@ -185,6 +185,6 @@ public final class VxlanStep {
 
     /// The device, or null if no peer needs it.
     @Nullable Link device(Snapshot snapshot) {
-        return near.isEmpty() ? null : snapshot.link(VxlanDevice.NAME);
+        return near.isEmpty() ? null : snapshot.link(VxlanInterface.NAME);
     }
 }

@@ -31,7 +31,7 @@ public final class NamespaceTranslator implements AddressTranslator {
 
     private static final int TCP = 6;
 
-    private interface Step {
+    private interface Action {
         void run(Update update, NetworkNamespace namespace) throws IOException;
     }
 
@@ -61,7 +61,7 @@ public final class NamespaceTranslator implements AddressTranslator {
     }
 
     /// Returns the reason for each failure.
-    private static Map<Update, String> inParallel(List<Update> updates, Step step) {
+    private static Map<Update, String> inParallel(List<Update> updates, Action step) {
         Map<Update, String> failures = new ConcurrentHashMap<>();
         try (ExecutorService threads =
                 Executors.newFixedThreadPool(

@@ -11,8 +11,8 @@ import warren.linux.route.Link;
 import warren.linux.route.NewLink;
 import warren.linux.route.Rtnetlink;
 import warren.linux.wireguard.Wireguard;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 
 /// A kernel WireGuard device. It exists as long as its interface, whether or not an agent runs.
 public final class KernelTunnel implements Tunnel {
@@ -103,13 +103,13 @@ public final class KernelTunnel implements Tunnel {
     }
 
     @Override
-    public DeviceState state() throws IOException {
+    public InterfaceState state() throws IOException {
         requireDevice();
         return wireguard().get(interfaceName);
     }
 
     @Override
-    public void apply(DeviceConfig change) throws IOException {
+    public void apply(InterfaceConfig change) throws IOException {
         requireDevice();
         wireguard().set(interfaceName, change);
     }
@@ -126,7 +126,7 @@ public final class KernelTunnel implements Tunnel {
     public void remove() throws IOException {
         Link link = device();
         if (link != null && Snapshot.isOurs(link)) {
-            wireguard().set(interfaceName, DeviceConfig.unchanged().replacingPeers());
+            wireguard().set(interfaceName, InterfaceConfig.unchanged().replacingPeers());
             rtnetlink.linkDelete(link.index());
         }
     }

@@ -6,8 +6,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 import warren.control.api.Diagnosis;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.KeyChange;
 import warren.tunnel.uapi.TunnelCounters;
 
@@ -25,7 +25,7 @@ public final class MigratingTunnel implements Tunnel {
     private boolean inspected;
 
     /// The former device's state, until the new device has it.
-    private @Nullable DeviceState savedState;
+    private @Nullable InterfaceState savedState;
 
     /// @param chosen the tunnel from now on
     /// @param former a tunnel of another kind, with the same interface
@@ -84,7 +84,7 @@ public final class MigratingTunnel implements Tunnel {
         }
         Found found = chosen.ensure();
         if (savedState != null) {
-            DeviceTransfer.restore(savedState, chosen);
+            InterfaceTransfer.restore(savedState, chosen);
             savedState.destroy();
             savedState = null;
         }
@@ -92,7 +92,7 @@ public final class MigratingTunnel implements Tunnel {
     }
 
     private void saveFormer() throws IOException {
-        DeviceState state;
+        InterfaceState state;
         try {
             state = former.state();
         } catch (IOException _) { // there is no such device, as nearly always
@@ -115,12 +115,12 @@ public final class MigratingTunnel implements Tunnel {
     }
 
     @Override
-    public DeviceState state() throws IOException {
+    public InterfaceState state() throws IOException {
         return chosen.state();
     }
 
     @Override
-    public void apply(DeviceConfig change) throws IOException {
+    public void apply(InterfaceConfig change) throws IOException {
         chosen.apply(change);
     }
 

@@ -4,8 +4,8 @@ package warren.agent.tunnel;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import warren.control.api.Diagnosis;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.KeyChange;
 import warren.tunnel.uapi.TunnelCounters;
 
@@ -62,10 +62,10 @@ public interface Tunnel {
     /// @throws IOException also if the device needs more time: call again
     Found ensure() throws IOException;
 
-    DeviceState state() throws IOException;
+    InterfaceState state() throws IOException;
 
-    /// Applies a change; see [DeviceConfig] for the meaning of absent fields.
-    void apply(DeviceConfig change) throws IOException;
+    /// Applies a change; see [InterfaceConfig] for the meaning of absent fields.
+    void apply(InterfaceConfig change) throws IOException;
 
     /// Changes keys and keeps the sessions.
     ///

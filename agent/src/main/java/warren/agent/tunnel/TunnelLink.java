@@ -15,7 +15,7 @@ import warren.control.api.Diagnosis;
 import warren.control.api.ProblemException;
 import warren.control.text.ShellText;
 import warren.linux.route.Link;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 import warren.net.PrivateKey;
 
 /// Marks the tunnel's network interface as Warren's, and refuses to take over another program's
@@ -73,7 +73,7 @@ public record TunnelLink(Tunnel tunnel, Kernel kernel) {
 
     private boolean holdsOurKey(PrivateKey privateKey) {
         try {
-            DeviceState state = tunnel.state();
+            InterfaceState state = tunnel.state();
             boolean ours = Objects.equals(privateKey, state.privateKey());
             state.destroy();
             return ours;

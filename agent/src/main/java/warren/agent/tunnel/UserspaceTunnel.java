@@ -20,8 +20,8 @@ import warren.agent.process.ProcessReplacer;
 import warren.agent.process.ProcessStarter;
 import warren.control.api.Diagnosis;
 import warren.linux.errno.Errno;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.KeyChange;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -179,12 +179,12 @@ public final class UserspaceTunnel implements Tunnel {
     }
 
     private void handOver() throws IOException {
-        DeviceState state = state();
+        InterfaceState state = state();
         try {
             Files.deleteIfExists(socket());
             replacer.release();
             start();
-            DeviceTransfer.restore(state, this);
+            InterfaceTransfer.restore(state, this);
         } finally {
             state.destroy();
         }
@@ -192,13 +192,13 @@ public final class UserspaceTunnel implements Tunnel {
 
     /// The two processes cannot overlap as in an upgrade, because they have the same systemd unit.
     private void restartOn(int port) throws IOException {
-        DeviceState state = state();
+        InterfaceState state = state();
         try {
             remove();
             start();
             // A compromised tunnel could ask for this restart, so it must not choose the mark.
-            DeviceTransfer.restore(
-                    new DeviceState(state.privateKey(), port, 0, state.peers()), this);
+            InterfaceTransfer.restore(
+                    new InterfaceState(state.privateKey(), port, 0, state.peers()), this);
         } finally {
             state.destroy();
         }
@@ -219,7 +219,7 @@ public final class UserspaceTunnel implements Tunnel {
     }
 
     @Override
-    public DeviceState state() throws IOException {
+    public InterfaceState state() throws IOException {
         try {
             return new UapiClient(socket()).get(parsedPeers);
         } catch (IOException e) {
@@ -241,7 +241,7 @@ public final class UserspaceTunnel implements Tunnel {
     }
 
     @Override
-    public void apply(DeviceConfig change) throws IOException {
+    public void apply(InterfaceConfig change) throws IOException {
         try {
             new UapiClient(socket()).set(change);
             portInUse &= change.listenPort() == null;
@@ -261,8 +261,8 @@ public final class UserspaceTunnel implements Tunnel {
     /// change, and leaves the port to the process that the next [#ensure] starts.
     ///
     /// @return false if the port was not the reason for the refusal
-    private boolean applyExceptPort(DeviceConfig change, int port) throws IOException {
-        DeviceState state = state();
+    private boolean applyExceptPort(InterfaceConfig change, int port) throws IOException {
+        InterfaceState state = state();
         state.destroy();
         if (state.listenPort() == 0 || state.listenPort() == port) {
             return false;
@@ -292,7 +292,7 @@ public final class UserspaceTunnel implements Tunnel {
     }
 
     private @Nullable PublicKey publicKey() throws IOException {
-        DeviceState state = state();
+        InterfaceState state = state();
         try {
             return state.privateKey() == null ? null : new X25519().publicKey(state.privateKey());
         } finally {

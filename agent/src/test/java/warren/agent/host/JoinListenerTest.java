@@ -17,8 +17,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Test;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.net.IpAddress;
 
 class JoinListenerTest {
@@ -29,7 +29,7 @@ class JoinListenerTest {
         }
 
         @Override
-        public void install(JoinStep.Install wanted, IpAddress source) {
+        public void install(JoinAction.Install wanted, IpAddress source) {
             throw new AssertionError("no node is admitted");
         }
     }

@@ -13,7 +13,7 @@ import warren.agent.firewall.NftRuleset;
 import warren.agent.firewall.PacketFilter;
 import warren.agent.firewall.VxlanLink;
 import warren.agent.kernel.Kernel;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.control.api.Diagnosis;
 
 /// The packet filter of a host in memory that has no rules of its own.
@@ -105,7 +105,8 @@ public final class MemoryFilter implements PacketFilter {
         if (refusal != null) {
             throw new IOException(refusal);
         }
-        if (!wanted.vxlanSenders().isEmpty() && kernel.snapshot().link(VxlanDevice.NAME) == null) {
+        if (!wanted.vxlanSenders().isEmpty()
+                && kernel.snapshot().link(VxlanInterface.NAME) == null) {
             throw new IllegalStateException("lets VXLAN in, for which any program may listen");
         }
         rules = wanted;

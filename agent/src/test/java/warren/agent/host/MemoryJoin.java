@@ -5,8 +5,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.net.IpAddress;
 
 /// A connection to a member in the same JVM. The member answers during the joining node's `write`.
@@ -30,18 +30,18 @@ final class MemoryJoin implements JoinConnection {
         follow(responder.onBytes(bytes).iterator());
     }
 
-    private void follow(Iterator<JoinStep> steps) throws IOException {
+    private void follow(Iterator<JoinAction> steps) throws IOException {
         while (steps.hasNext()) {
             switch (steps.next()) {
-                case JoinStep.Send(byte[] bytes) -> answer.writeBytes(bytes);
-                case JoinStep.Install install -> {
+                case JoinAction.Send(byte[] bytes) -> answer.writeBytes(bytes);
+                case JoinAction.Install install -> {
                     handler.install(install, source);
                     if (losesWelcome) {
                         throw new IOException("Read timed out");
                     }
                     follow(responder.installed());
                 }
-                case JoinStep.Failed _, JoinStep.Done _, JoinStep.Joined _ -> {}
+                case JoinAction.Failed _, JoinAction.Done _, JoinAction.Joined _ -> {}
             }
         }
     }

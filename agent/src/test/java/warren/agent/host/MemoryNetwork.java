@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
@@ -229,7 +229,7 @@ public final class MemoryNetwork {
         if (target != null
                 && (atRelay
                         || to.port() == target.tunnel().listenPort()
-                        || (to.port() == VxlanDevice.PORT && target != vxlanBlocked))
+                        || (to.port() == VxlanInterface.PORT && target != vxlanBlocked))
                 && connected.test(from, target)
                 && payload.length + PROBE_HEADERS <= mtu) {
             int port = relay ? RelayOptions.PORT : from.tunnel().listenPort();

@@ -164,9 +164,9 @@ class NodeNetworkTest {
         NodeNetwork encrypted = network(List.of("10.100.8.0/26", "fd22::a64:800/122"), true);
         apply(encrypted);
         String before = kernel.render();
-        VxlanDevice.ensure(
+        VxlanInterface.ensure(
                 kernel, kernel.snapshot(), IpPrefix.parse("fd11::/48"), IpAddress.parse("fd11::1"));
-        vxlan = kernel.snapshot().link(VxlanDevice.NAME);
+        vxlan = kernel.snapshot().link(VxlanInterface.NAME);
         apply(network(List.of("10.100.8.0/26", "fd22::a64:800/122"), true));
         assertEquals(
                 List.of(

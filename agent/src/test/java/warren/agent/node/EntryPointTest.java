@@ -25,11 +25,11 @@ import warren.agent.config.AgentConfig;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.join.Invitation;
 import warren.cluster.node.FastCurves;
+import warren.control.CheckLine;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.RefusedException;
-import warren.control.Step;
 import warren.control.api.Routes;
 import warren.net.WebSocketUrl;
 import warren.websocket.ProcessSettings;
@@ -213,7 +213,7 @@ class EntryPointTest {
 
     @ParameterizedTest
     @CsvSource({"'', GOOD", "websocket-url = wss://a.example, UNKNOWN"})
-    void doctorDialsTheNodesOwnUrl(String setting, Step.State state) throws IOException {
+    void doctorDialsTheNodesOwnUrl(String setting, CheckLine.State state) throws IOException {
         configure("websocket = 443\n" + setting);
         assertEquals(state, doctorsEntryPointStep().state());
     }
@@ -226,7 +226,7 @@ class EntryPointTest {
         entry.host().delayNextWebSocketDial(Duration.ofSeconds(9));
         long startNanos = entry.host().nanoTime();
 
-        assertEquals(Step.State.GOOD, doctorsEntryPointStep().state());
+        assertEquals(CheckLine.State.GOOD, doctorsEntryPointStep().state());
         assertEquals(9, secondsSince(startNanos));
     }
 
@@ -240,10 +240,10 @@ class EntryPointTest {
         entry.host().delayNextWebSocketDial(Duration.ofMinutes(1));
         long startNanos = entry.host().nanoTime();
 
-        Step step = doctorsEntryPointStep();
+        CheckLine step = doctorsEntryPointStep();
 
         assertEquals(17, secondsSince(startNanos));
-        assertEquals(Step.State.UNKNOWN, step.state());
+        assertEquals(CheckLine.State.UNKNOWN, step.state());
         assertTrue(step.text().contains("is still connecting"), step.text());
     }
 
@@ -251,8 +251,8 @@ class EntryPointTest {
         return Duration.ofNanos(entry.host().nanoTime() - startNanos).toSeconds();
     }
 
-    private Step doctorsEntryPointStep() throws IOException {
-        List<Step> steps =
+    private CheckLine doctorsEntryPointStep() throws IOException {
+        List<CheckLine> steps =
                 entry.daemon().call(Routes.DOCTOR).steps().stream()
                         .filter(it -> it.about().equals("entry point"))
                         .toList();

@@ -32,10 +32,10 @@ import warren.control.RefusedException;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
 import warren.control.api.CancelledInvitation;
+import warren.control.api.CheckResponse;
 import warren.control.api.Placement;
 import warren.control.api.PortReport;
 import warren.control.api.Routes;
-import warren.control.api.StepResult;
 import warren.net.IpAddress;
 
 /// A malicious member's diagnostic requests to one victim, and its responses to all nodes.
@@ -146,7 +146,7 @@ final class ExtremeDiagnostics {
             case PING -> record(PingReport.class).json();
             case ACCESS -> record(PortReport.class).json();
             case PLACEMENT -> record(Placement.class).json();
-            case KNOCK -> record(StepResult.class).json();
+            case KNOCK -> record(CheckResponse.class).json();
             case PATHS -> record(MatrixRow.class).json();
             case INVITATIONS -> Message.json(List.of(record(CancelledInvitation.class)));
             case RULES -> Message.json(List.of(record(ContainerRule.class)));

@@ -22,9 +22,9 @@ import warren.agent.store.SavedNode;
 import warren.cluster.gossip.ExtremeGossip;
 import warren.cluster.gossip.Secrets;
 import warren.cluster.join.EpochExchange;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinMessage;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.ExtremeValues;
@@ -141,7 +141,7 @@ final class ExtremeJoins {
                 it ->
                         new KnownNode(
                                 it.record(), values.pick(MemberState.values()), values.integer()));
-        JoinStep.Joined joined = response.deliver();
+        JoinAction.Joined joined = response.deliver();
         assertEquals(response.known, joined.nodes());
         assertEquals(Secrets.MAX_EVICTIONS, joined.news().evictions().size());
         assertEquals(response.chain.secrets(), victim.saved().secrets());
@@ -196,7 +196,7 @@ final class ExtremeJoins {
         }
 
         /// Makes the victim connect, as it does when it has lost a peer.
-        JoinStep.Joined deliver() throws IOException {
+        JoinAction.Joined deliver() throws IOException {
             int port = node.own().content().joinPort();
             bad.host().listen(port, this);
             try {
@@ -218,7 +218,7 @@ final class ExtremeJoins {
         }
 
         @Override
-        public void install(JoinStep.Install wanted, IpAddress source) {}
+        public void install(JoinAction.Install wanted, IpAddress source) {}
 
         @Override
         public ClusterDescriptor descriptor() {

@@ -7,8 +7,8 @@ import java.util.Random;
 import warren.agent.host.JoinHandler;
 import warren.agent.store.SavedNode;
 import warren.cluster.gossip.ExtremeGossip;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeAddress;
@@ -72,7 +72,7 @@ final class MaliciousMember {
         }
 
         @Override
-        public void install(JoinStep.Install wanted, IpAddress source) throws IOException {
+        public void install(JoinAction.Install wanted, IpAddress source) throws IOException {
             throw new IOException("no node is admitted");
         }
 

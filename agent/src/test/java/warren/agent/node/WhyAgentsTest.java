@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.attach.Attachments;
 import warren.agent.container.ContainerNames;
 import warren.cluster.node.FastCurves;
+import warren.control.CheckLine;
 import warren.control.NetworkRequest;
 import warren.control.RefusedException;
-import warren.control.Step;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
 import warren.control.api.Attempt;
@@ -135,7 +135,7 @@ class WhyAgentsTest {
         WhyResult why = assertRows("web", "db:80", "b CONNECTED");
 
         assertEquals(List.of(), why.diagnoses());
-        assertEquals(List.of(), why.steps().stream().filter(Step::isBad).toList());
+        assertEquals(List.of(), why.steps().stream().filter(CheckLine::isBad).toList());
         assertNull(why.attempts().getFirst().mtu(), "no size was shown to pass");
     }
 

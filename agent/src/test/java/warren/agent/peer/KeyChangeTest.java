@@ -24,9 +24,9 @@ import warren.agent.kernel.HostNetwork;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
@@ -87,7 +87,7 @@ class KeyChangeTest {
             key = new X25519().publicKey(secret);
             bytes = 0;
             host.tunnel()
-                    .apply(DeviceConfig.unchanged().withListenPort(PORT).withPrivateKey(secret));
+                    .apply(InterfaceConfig.unchanged().withListenPort(PORT).withPrivateKey(secret));
         }
 
         void reconcile() throws IOException {
@@ -115,7 +115,7 @@ class KeyChangeTest {
                             new HostNetwork(host.kernel().snapshot()),
                             List.of(),
                             members));
-            paths.observe(new DeviceState(host.tunnel().state().privateKey(), PORT, 0, states));
+            paths.observe(new InterfaceState(host.tunnel().state().privateKey(), PORT, 0, states));
         }
 
         PeerState state(Node peer) {

@@ -25,8 +25,8 @@ import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
 import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
-import warren.net.DeviceConfig;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
 import warren.net.PeerConfig;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
@@ -65,7 +65,7 @@ class PathLoopTest {
     @BeforeEach
     void start() throws IOException {
         socket = peer.openProbes(this::receive);
-        DeviceConfig device = DeviceConfig.unchanged().withListenPort(PORT);
+        InterfaceConfig device = InterfaceConfig.unchanged().withListenPort(PORT);
         var _ = peer.tunnel().ensure();
         peer.tunnel().apply(device);
         var _ = node.tunnel().ensure();
@@ -125,7 +125,8 @@ class PathLoopTest {
 
     @Test
     void aPeerThatTheTunnelNoLongerHasIsNotAnswered() throws IOException {
-        node.tunnel().apply(DeviceConfig.unchanged().withPeer(PeerConfig.removal(publicKey(PEER))));
+        node.tunnel()
+                .apply(InterfaceConfig.unchanged().withPeer(PeerConfig.removal(publicKey(PEER))));
         paths.observe(node.tunnel().state());
 
         assertEquals(0, answersTo(new Probe(Probe.LENGTH, 7, null).seal(key)));
@@ -153,7 +154,7 @@ class PathLoopTest {
         List<byte[]> heard = new ArrayList<>();
         ProbeSocket elsewhere = stranger.openProbes((_, datagram) -> heard.add(datagram));
         var _ = stranger.tunnel().ensure();
-        stranger.tunnel().apply(DeviceConfig.unchanged().withListenPort(PORT));
+        stranger.tunnel().apply(InterfaceConfig.unchanged().withListenPort(PORT));
         elsewhere.send(relay, request);
         network.pass(Duration.ofSeconds(1));
         assertEquals(1, heard.size());

@@ -21,8 +21,8 @@ import warren.agent.tunnel.FakeTunnel;
 import warren.agent.tunnel.PeerPlan;
 import warren.agent.tunnel.Tunnel;
 import warren.cluster.node.NodeId;
-import warren.net.DeviceConfig;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -341,7 +341,7 @@ class TunnelPeersTest {
 
     private List<PeerConfig> settle(Instant now, Wanted... peers) throws IOException {
         List<PeerConfig> changes = changes(now, peers);
-        device.apply(DeviceConfig.unchanged().withPeers(changes));
+        device.apply(InterfaceConfig.unchanged().withPeers(changes));
         observe(now);
         return changes;
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import warren.agent.kernel.Change;
 import warren.agent.kernel.FakeKernel;
 import warren.agent.kernel.HostNetwork;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.map.LocalEndpoints;
 import warren.agent.map.LocalState;
 import warren.agent.map.NetworkMap;
@@ -168,7 +168,7 @@ class VxlanPathTest {
                     nowNanos);
             finder.observe(device, NOW, nowNanos);
             finder.run(
-                    to -> open && to.port() == VxlanDevice.PORT,
+                    to -> open && to.port() == VxlanInterface.PORT,
                     Endpoint.of(IpAddress.parse("10.0.0.1"), 1),
                     nowNanos);
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.setting.Settings.FastPathMode;
 import warren.control.FastPathStatus;
 import warren.lab.Await;
@@ -127,7 +127,7 @@ class FastPathDifferentialTest {
         ByteBuffer frame = ByteBuffer.wrap(bytes);
         if (link.equals(WiredNode.LAN)
                 && bytes.length > 50
-                && frame.getChar(36) == VxlanDevice.PORT) {
+                && frame.getChar(36) == VxlanInterface.PORT) {
             assertEquals(0, RandomPackets.checksum(frame, 14, 20));
             assertEquals(1, frame.getChar(34) / 512, "a source port from 512 to 1023");
             frame.putChar(18, '\0').putChar(24, '\0').putChar(34, '\0');

@@ -15,7 +15,7 @@ import warren.agent.key.KeySwitch;
 import warren.agent.tunnel.DesiredPeer;
 import warren.agent.tunnel.FakeTunnel;
 import warren.cluster.node.NodeId;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 import warren.net.PeerState;
 import warren.net.PresharedKey;
 import warren.net.PrivateKey;
@@ -65,7 +65,7 @@ class KeySwitchTest {
             if (keys.apply(
                             OWN,
                             desiredPeers,
-                            new DeviceState(OWN, 1, 0, List.of(peer)),
+                            new InterfaceState(OWN, 1, 0, List.of(peer)),
                             Map.of(PEER, peer),
                             NOW,
                             nanos)

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.store.TestNodes;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
@@ -36,7 +36,7 @@ final class RandomPackets {
             List.of("10.100.4.40", "10.100.77.1", "10.100.202.1", "198.51.100.7");
     private static final List<String> ALL =
             Stream.of(WiredNode.CONTAINERS, REMOTE, UNOWNED).flatMap(List::stream).toList();
-    private static final int VNI = VxlanDevice.vni(NodeAddress.nodes(TestNodes.CLUSTER));
+    private static final int VNI = VxlanInterface.vni(NodeAddress.nodes(TestNodes.CLUSTER));
     private static final int TCP = 6;
     private static final int UDP = 17;
     private static final byte NEEDS_CHECKSUM = 1;
@@ -148,7 +148,7 @@ final class RandomPackets {
     }
 
     private static MacAddress mac(NodeRecord node) {
-        return VxlanDevice.mac(WiredNode.nodeAddress(node));
+        return VxlanInterface.mac(WiredNode.nodeAddress(node));
     }
 
     private byte[] frame(MacAddress to, MacAddress from, byte[] ip) {

@@ -46,8 +46,8 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.secret.ClusterSecret;
 import warren.linux.route.Link;
-import warren.net.DeviceConfig;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PrivateKey;
@@ -282,7 +282,7 @@ class TunnelStepTest {
 
     private void runDevice(byte[] privateKey) throws IOException {
         assertEquals(FakeTunnel.Found.STARTED, tunnel.ensure());
-        tunnel.apply(DeviceConfig.unchanged().withPrivateKey(new PrivateKey(privateKey)));
+        tunnel.apply(InterfaceConfig.unchanged().withPrivateKey(new PrivateKey(privateKey)));
     }
 
     private Member member(byte[] wireguardKey) {

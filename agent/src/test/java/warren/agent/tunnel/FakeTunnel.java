@@ -20,9 +20,9 @@ import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.problem.ProblemCode;
 import warren.control.api.ProblemException;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -187,14 +187,14 @@ public final class FakeTunnel implements Tunnel {
     }
 
     @Override
-    public DeviceState state() throws IOException {
+    public InterfaceState state() throws IOException {
         requireRunning();
         PrivateKey copy = privateKey == null ? null : new PrivateKey(privateKey.toBytes());
         keyCopies.removeIf(PrivateKey::isDestroyed);
         if (copy != null) {
             keyCopies.add(copy);
         }
-        return new DeviceState(
+        return new InterfaceState(
                 copy, listenPort, 0, peers.values().stream().map(Peer::state).map(report).toList());
     }
 
@@ -204,7 +204,7 @@ public final class FakeTunnel implements Tunnel {
     }
 
     @Override
-    public void apply(DeviceConfig change) throws IOException {
+    public void apply(InterfaceConfig change) throws IOException {
         requireRunning();
         if (refusal != null) {
             throw refusal;

@@ -19,8 +19,8 @@ import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.NewLink;
 import warren.linux.route.Rtnetlink;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -68,8 +68,8 @@ class KernelTunnelTest extends TunnelContract {
             many.add(IpPrefix.of(IpAddress.v4(11 << 24 | i)));
         }
         peers.add(peer(1000, many));
-        tunnel.apply(DeviceConfig.unchanged().withPeers(peers));
-        DeviceState state = tunnel.state();
+        tunnel.apply(InterfaceConfig.unchanged().withPeers(peers));
+        InterfaceState state = tunnel.state();
         for (PeerConfig peer : peers) {
             assertEquals(
                     peer.addAllowedIps(),
@@ -93,11 +93,11 @@ class KernelTunnelTest extends TunnelContract {
         KernelTunnel other = KernelTunnel.open("wagk1");
         other.ensure();
         try {
-            other.apply(DeviceConfig.unchanged().withListenPort(51898));
+            other.apply(InterfaceConfig.unchanged().withListenPort(51898));
             NetlinkException refusal =
                     assertThrows(
                             NetlinkException.class,
-                            () -> tunnel.apply(DeviceConfig.unchanged().withListenPort(51898)));
+                            () -> tunnel.apply(InterfaceConfig.unchanged().withListenPort(51898)));
             assertEquals(Errno.EADDRINUSE, refusal.errno());
         } finally {
             other.remove();

@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -39,7 +39,7 @@ class MigratingTunnelTest extends TunnelContract {
     void migratesKeyPortAndPeers() throws IOException {
         former.ensure();
         former.apply(
-                DeviceConfig.unchanged()
+                InterfaceConfig.unchanged()
                         .withPrivateKey(new PrivateKey(bytes(9)))
                         .withListenPort(51899)
                         .withPeers(List.of(peer(HEARD, "10.100.0.2"), peer(SILENT, "10.100.0.3"))));
@@ -48,7 +48,7 @@ class MigratingTunnelTest extends TunnelContract {
         assertEquals(Tunnel.Found.STARTED, tunnel.ensure());
 
         assertThrows(IOException.class, former::state);
-        DeviceState state = tunnel.state();
+        InterfaceState state = tunnel.state();
         assertEquals(new PrivateKey(bytes(9)), state.privateKey());
         assertEquals(51899, state.listenPort());
         PeerState heard = state.peer(HEARD).orElseThrow();

@@ -14,9 +14,9 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -53,13 +53,13 @@ abstract class TunnelContract {
     @Test
     void aStoppedDeviceFails() {
         assertThrows(IOException.class, () -> tunnel().state());
-        assertThrows(IOException.class, () -> tunnel().apply(DeviceConfig.unchanged()));
+        assertThrows(IOException.class, () -> tunnel().apply(InterfaceConfig.unchanged()));
     }
 
     @Test
     void aNewDeviceHasNoKeyAndNoPeers() throws IOException {
         start();
-        DeviceState state = tunnel().state();
+        InterfaceState state = tunnel().state();
         assertNull(state.privateKey());
         assertEquals(List.of(), state.peers());
     }
@@ -69,11 +69,11 @@ abstract class TunnelContract {
         start();
         PrivateKey key = new PrivateKey(bytes(9));
         tunnel().apply(
-                        DeviceConfig.unchanged()
+                        InterfaceConfig.unchanged()
                                 .withPrivateKey(key)
                                 .withListenPort(51899)
                                 .withPeer(addition(alpha, BLOCK, SINGLE)));
-        DeviceState state = tunnel().state();
+        InterfaceState state = tunnel().state();
         assertEquals(key, state.privateKey());
         assertEquals(51899, state.listenPort());
         PeerState peer = state.peer(alpha).orElseThrow();
@@ -88,11 +88,11 @@ abstract class TunnelContract {
     void aChangeKeepsAbsentFields() throws IOException {
         start();
         tunnel().apply(
-                        DeviceConfig.unchanged()
+                        InterfaceConfig.unchanged()
                                 .withPeers(
                                         List.of(addition(alpha, BLOCK), addition(beta, SINGLE))));
         PeerState before = tunnel().state().peer(alpha).orElseThrow();
-        tunnel().apply(DeviceConfig.unchanged().withPeer(PeerConfig.removal(beta)));
+        tunnel().apply(InterfaceConfig.unchanged().withPeer(PeerConfig.removal(beta)));
         assertEquals(before, tunnel().state().peer(alpha).orElseThrow());
         assertTrue(tunnel().state().peer(beta).isEmpty());
     }
@@ -100,9 +100,9 @@ abstract class TunnelContract {
     @Test
     void recreatesAPeerInOneChange() throws IOException {
         start();
-        tunnel().apply(DeviceConfig.unchanged().withPeer(addition(alpha, BLOCK)));
+        tunnel().apply(InterfaceConfig.unchanged().withPeer(addition(alpha, BLOCK)));
         tunnel().apply(
-                        DeviceConfig.unchanged()
+                        InterfaceConfig.unchanged()
                                 .withPeers(
                                         List.of(
                                                 PeerConfig.removal(alpha),
@@ -114,12 +114,12 @@ abstract class TunnelContract {
     void anAllowedIpMovesToItsLatestPeer() throws IOException {
         start();
         tunnel().apply(
-                        DeviceConfig.unchanged()
+                        InterfaceConfig.unchanged()
                                 .withPeers(
                                         List.of(
                                                 addition(alpha, BLOCK, SINGLE),
                                                 addition(beta, SINGLE))));
-        DeviceState state = tunnel().state();
+        InterfaceState state = tunnel().state();
         assertEquals(List.of(BLOCK), state.peer(alpha).orElseThrow().allowedIps());
         assertEquals(List.of(SINGLE), state.peer(beta).orElseThrow().allowedIps());
     }
@@ -127,12 +127,12 @@ abstract class TunnelContract {
     @Test
     void addsAndRemovesSingleAllowedIps() throws IOException {
         start();
-        tunnel().apply(DeviceConfig.unchanged().withPeer(addition(alpha, SINGLE)));
+        tunnel().apply(InterfaceConfig.unchanged().withPeer(addition(alpha, SINGLE)));
         PeerConfig change =
                 PeerConfig.of(alpha)
                         .updatingOnly()
                         .changingAllowedIps(List.of(SINGLE), List.of(BLOCK));
-        tunnel().apply(DeviceConfig.unchanged().withPeer(change));
+        tunnel().apply(InterfaceConfig.unchanged().withPeer(change));
         assertEquals(List.of(BLOCK), tunnel().state().peer(alpha).orElseThrow().allowedIps());
     }
 
@@ -140,7 +140,7 @@ abstract class TunnelContract {
     void anUpdateDoesNotCreateAPeer() throws IOException {
         start();
         PeerConfig change = PeerConfig.of(alpha).updatingOnly().withPersistentKeepalive(5);
-        tunnel().apply(DeviceConfig.unchanged().withPeer(change));
+        tunnel().apply(InterfaceConfig.unchanged().withPeer(change));
         assertEquals(List.of(), tunnel().state().peers());
     }
 

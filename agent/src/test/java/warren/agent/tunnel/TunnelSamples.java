@@ -14,7 +14,7 @@ public final class TunnelSamples {
         NodeRecord b = TestNodes.node("host-b", 2).own();
         NodeRecord c = TestNodes.node("host-c", 3).own();
         return List.of(
-                DeviceWriter.portTaken("wireguard-go (PID 812)", 51820),
+                InterfaceWriter.portTaken("wireguard-go (PID 812)", 51820),
                 TunnelLink.nameTaken("wg0"),
                 KeyOwners.disputeFinding(c, null),
                 KeyOwners.disputeFinding(c, b),

@@ -28,7 +28,7 @@ import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
-import warren.net.DeviceConfig;
+import warren.net.InterfaceConfig;
 
 /// The contract against the real device, in a network namespace of the test.
 @Tag("root")
@@ -125,7 +125,7 @@ class UserspaceTunnelTest extends TunnelContract {
         UserspaceTunnel first = ofBuild("a", script().toString());
         try {
             first.ensure();
-            first.apply(DeviceConfig.unchanged().withListenPort(51999));
+            first.apply(InterfaceConfig.unchanged().withListenPort(51999));
 
             UserspaceTunnel same = ofBuild("a", "false");
             assertEquals(Tunnel.Found.RUNNING, same.ensure());
@@ -158,7 +158,7 @@ class UserspaceTunnelTest extends TunnelContract {
         next.use("wagt4");
         try (NetworkNamespace namespace = NetworkNamespace.open(namespaceFile());
                 DatagramSocket taken = namespace.run(() -> new DatagramSocket(51997))) {
-            DeviceConfig free = DeviceConfig.unchanged().withListenPort(51998);
+            InterfaceConfig free = InterfaceConfig.unchanged().withListenPort(51998);
             old.ensure();
             old.apply(free);
             next.ensure();

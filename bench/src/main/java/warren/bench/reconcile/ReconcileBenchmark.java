@@ -20,8 +20,8 @@ import warren.agent.tunnel.PeerPlan;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.UserspaceTunnel;
 import warren.linux.route.Link;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.PrivateKey;
 
 /// `./dev bench reconcile`: a tunnel with many peers and their routes from nothing, one of them
@@ -94,7 +94,7 @@ public final class ReconcileBenchmark {
 
     private void round() throws IOException, InterruptedException {
         Tunnel.Found _ = tunnel.ensure();
-        tunnel.apply(DeviceConfig.unchanged().withPrivateKey(key()));
+        tunnel.apply(InterfaceConfig.unchanged().withPrivateKey(key()));
         double made = time(() -> reconcile(peers));
         requireAll();
         ManyPeers moved = peers.withOneMoved();
@@ -142,9 +142,9 @@ public final class ReconcileBenchmark {
 
     /// What a pass does, its questions included.
     private void reconcile(ManyPeers desired) throws IOException {
-        DeviceState state = tunnel.state();
+        InterfaceState state = tunnel.state();
         tunnel.apply(
-                DeviceConfig.unchanged()
+                InterfaceConfig.unchanged()
                         .withPeers(
                                 PeerPlan.changes(
                                         desired.desiredPeers(), state.peers(), Map.of(), true)));
@@ -162,7 +162,7 @@ public final class ReconcileBenchmark {
     }
 
     private void requireAll() throws IOException {
-        DeviceState state = tunnel.state();
+        InterfaceState state = tunnel.state();
         int link = link(kernel.snapshot()).index();
         long routes =
                 kernel.snapshot().routes().stream()

@@ -17,7 +17,7 @@ import warren.lab.LabException;
 import warren.lab.Machine;
 import warren.lab.ProcessCost;
 import warren.lab.Running;
-import warren.tunnel.device.Crowd;
+import warren.tunnel.userspace.Crowd;
 
 /// Measures what a sender loses if its traffic goes to many peers instead of one.
 ///

@@ -10,14 +10,14 @@ import java.util.List;
 /// The steps that undo what the demo did, newest first. Confined to the demo's thread.
 final class Cleanup {
     /// One step of the cleanup.
-    interface Step {
+    interface Action {
         void run() throws IOException, InterruptedException;
     }
 
-    private final Deque<Step> steps = new ArrayDeque<>();
+    private final Deque<Action> steps = new ArrayDeque<>();
 
     /// Call it before creating the resource, so that a half-created one is removed too.
-    void later(Step step) {
+    void later(Action step) {
         steps.push(step);
     }
 

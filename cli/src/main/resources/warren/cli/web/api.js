@@ -15,8 +15,8 @@
  * @typedef {{name: string, address: string, network: string, lastHandshakeSeconds: ?number, expires: ?string}} Device
  * @typedef {{id: string, path: string, pathInfo: PathInfo, down: boolean, micros: ?number}} Cell
  * @typedef {{id: string, cells: Cell[], findings: Finding[]}} Row
- * @typedef {{node: string, state: 'good' | 'bad' | 'unknown', text: string}} Step
- * @typedef {{good: boolean, headline: string, steps: Step[], findings?: Finding[], attempts?: Attempt[], diagnoses?: Diagnosis[]}} Explanation
+ * @typedef {{node: string, state: 'good' | 'bad' | 'unknown', text: string}} CheckLine
+ * @typedef {{good: boolean, headline: string, steps: CheckLine[], findings?: Finding[], attempts?: Attempt[], diagnoses?: Diagnosis[]}} Explanation
  * @typedef {{node: LocalNode, status: Status, peers: Member[], containers: Container[], devices: Device[], matrix: Row[], why: Explanation}} Routes
  */
 

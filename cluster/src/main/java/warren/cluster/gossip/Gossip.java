@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import warren.cluster.join.JoinStep;
+import warren.cluster.join.JoinAction;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterId;
@@ -193,7 +193,7 @@ public final class Gossip {
     }
 
     /// Applies a member's answer to our join exchange.
-    public void welcomed(JoinStep.Joined joined, long nowNanos) {
+    public void welcomed(JoinAction.Joined joined, long nowNanos) {
         timers.begin(nowNanos);
         parts.secrets.onJoined(joined, nowNanos);
     }

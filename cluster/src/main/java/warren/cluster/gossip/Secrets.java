@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import warren.cluster.gossip.Gossip.Outbox;
-import warren.cluster.join.JoinStep;
+import warren.cluster.join.JoinAction;
 import warren.cluster.node.BoundedMap;
 import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
@@ -205,7 +205,7 @@ public final class Secrets {
 
     /// Compares our chain of secrets with that of a member that answered the join exchange, and
     /// adopts the better one.
-    void onJoined(JoinStep.Joined joined, long nowNanos) {
+    void onJoined(JoinAction.Joined joined, long nowNanos) {
         Epochs theirs = new Epochs(joined.news().epochs());
         Set<IdentityKey> list = new HashSet<>();
         joined.nodes().forEach(node -> list.add(node.record().identity()));
@@ -238,7 +238,7 @@ public final class Secrets {
     /// A responder that is merely behind fetches our secret through the tunnel. After a restore
     /// from a backup, that tunnel needs the responder's new record, which lists fewer secrets than
     /// we remember.
-    private void learnRespondersRecord(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
+    private void learnRespondersRecord(JoinAction.Joined joined, Epochs theirs, long nowNanos) {
         MemberEntry known = roster.get(joined.responder().id());
         if (known != null
                 && epochs.holds(theirs.newest().tag())
@@ -260,7 +260,7 @@ public final class Secrets {
         return earlier;
     }
 
-    private void decline(JoinStep.Joined joined, Epochs theirs, boolean permanent) {
+    private void decline(JoinAction.Joined joined, Epochs theirs, boolean permanent) {
         int tag = theirs.newest().tag();
         if (!epochs.holds(tag)) { // otherwise the responder is behind, and will ask us
             Declined before = declined.get(tag);
@@ -282,7 +282,7 @@ public final class Secrets {
 
     /// Adopts the responder's secrets, evictions and members. Nodes that the responder does not
     /// list were evicted, or joined with a secret that has been replaced.
-    private void adoptChain(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
+    private void adoptChain(JoinAction.Joined joined, Epochs theirs, long nowNanos) {
         boolean joiner = isJoining();
         // After a migration, chains that end in the same secret differ in length, and the
         // responder's list may lack members that it has not met yet.
@@ -333,7 +333,7 @@ public final class Secrets {
 
     /// Schedules the merge of two chains. Unless another node does so first, this node generates a
     /// secret with the evictions of both chains, for the members that both sides know.
-    private void merge(JoinStep.Joined joined, Epochs theirs, long nowNanos) {
+    private void merge(JoinAction.Joined joined, Epochs theirs, long nowNanos) {
         Set<NodeId> earlier = evictedBefore(theirs);
         earlier.add(self.id);
         pending = evictions(theirs).stream().filter(it -> !earlier.contains(it.evicted())).toList();

@@ -72,7 +72,7 @@ public final class ClusterLookup implements AutoCloseable {
     ///
     /// @param oldest the oldest secret that the responder holds
     /// @param gate asked before any curve operation, and only if the request proves the secret
-    static List<JoinStep> reply(
+    static List<JoinAction> reply(
             byte[] frame,
             ClusterId cluster,
             ClusterSecret oldest,
@@ -92,22 +92,22 @@ public final class ClusterLookup implements AutoCloseable {
             }
             if (!gate.admits(false)) {
                 return List.of(
-                        new JoinStep.Failed(
+                        new JoinAction.Failed(
                                 JoinFailure.CLOSED, "too many lookups from this address", 0));
             }
             byte[] second = handshake.writeSecond(theirs, cluster.toBytes(), random);
             return second == null
                     ? refusal()
                     : List.of(
-                            new JoinStep.Send(
+                            new JoinAction.Send(
                                     JoinChannel.handshakeFrame(JoinLayout.FRAME_LOOKUP, second)),
-                            new JoinStep.Done());
+                            new JoinAction.Done());
         } finally {
             Arrays.fill(key, (byte) 0);
         }
     }
 
-    private static List<JoinStep> refusal() {
+    private static List<JoinAction> refusal() {
         return JoinChannel.refusal(
                 JoinFailure.WRONG_SECRET,
                 "a join with a wrong or outdated secret file was refused");

@@ -120,9 +120,9 @@ final class JoinChannel implements AutoCloseable {
     }
 
     /// Ends an exchange whose first message proved nothing. The peer does not learn the reason.
-    static List<JoinStep> refusal(JoinFailure failure, String message) {
+    static List<JoinAction> refusal(JoinFailure failure, String message) {
         return List.of(
-                new JoinStep.Send(handshakeFrame(JoinLayout.FRAME_REFUSED, new byte[0])),
-                new JoinStep.Failed(failure, message, 0));
+                new JoinAction.Send(handshakeFrame(JoinLayout.FRAME_REFUSED, new byte[0])),
+                new JoinAction.Failed(failure, message, 0));
     }
 }

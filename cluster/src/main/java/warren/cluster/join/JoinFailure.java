@@ -16,7 +16,7 @@ public enum JoinFailure {
     /// A record or a proof fails verification, or belongs to another node.
     BAD_PROOF,
     /// The cluster holds a record of this node that is at least as new as the record presented.
-    /// Sign a record with a sequence number above the number in [JoinStep.Failed], and try again.
+    /// Sign a record with a sequence number above the number in [JoinAction.Failed], and try again.
     OUTRUN,
     /// The cluster has no room for another node.
     FULL,

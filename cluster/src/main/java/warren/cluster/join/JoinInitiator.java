@@ -102,14 +102,15 @@ public final class JoinInitiator implements AutoCloseable {
         newerRecord = ofResponder;
     }
 
-    /// After [JoinStep.Joined]: how long the cluster's secret file admits nodes. Null if the member
+    /// After [JoinAction.Joined]: how long the cluster's secret file admits nodes. Null if the
+    /// member
     /// did not say.
     public @Nullable SecretLifetime secretLifetime() {
         return lifetime;
     }
 
     /// The first bytes to write. Call it once.
-    public List<JoinStep> start() {
+    public List<JoinAction> start() {
         if (state != State.NEW) {
             throw new IllegalStateException("the join has already started");
         }
@@ -118,12 +119,12 @@ public final class JoinInitiator implements AutoCloseable {
         byte[] first = handshake.writeFirst(presharedKey, new byte[0], random);
         Arrays.fill(presharedKey, (byte) 0);
         return List.of(
-                new JoinStep.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_HELLO, first)));
+                new JoinAction.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_HELLO, first)));
     }
 
     /// @param bytes the next bytes of the stream, in pieces of any size; not kept
-    public List<JoinStep> onBytes(byte[] bytes) {
-        List<JoinStep> steps = new ArrayList<>();
+    public List<JoinAction> onBytes(byte[] bytes) {
+        List<JoinAction> steps = new ArrayList<>();
         if (state != State.OVER) {
             channel.append(bytes);
         }
@@ -141,8 +142,8 @@ public final class JoinInitiator implements AutoCloseable {
     }
 
     /// Call it when the stream has ended.
-    public List<JoinStep> onEnd() {
-        List<JoinStep> steps = new ArrayList<>();
+    public List<JoinAction> onEnd() {
+        List<JoinAction> steps = new ArrayList<>();
         if (state != State.OVER) {
             fail(JoinFailure.CLOSED, steps);
         }
@@ -157,7 +158,7 @@ public final class JoinInitiator implements AutoCloseable {
         channel.close();
     }
 
-    private void onFrame(byte[] frame, List<JoinStep> steps) {
+    private void onFrame(byte[] frame, List<JoinAction> steps) {
         switch (state) {
             case HELLO -> onAnswer(frame, steps);
             case PRESENT, WELCOMED -> {
@@ -177,7 +178,7 @@ public final class JoinInitiator implements AutoCloseable {
         return fields.welcome();
     }
 
-    private void onAnswer(byte[] frame, List<JoinStep> steps) {
+    private void onAnswer(byte[] frame, List<JoinAction> steps) {
         int type = frame[0];
         if (frame.length < JoinLayout.REFUSED_LENGTH) {
             fail(JoinFailure.MALFORMED, steps);
@@ -199,19 +200,19 @@ public final class JoinInitiator implements AutoCloseable {
 
     /// Reveals this node's identity only if it accepts the network, because the responder adds this
     /// node permanently once it has the identity.
-    private void onNetwork(@Nullable OverlayNetwork network, List<JoinStep> steps) {
+    private void onNetwork(@Nullable OverlayNetwork network, List<JoinAction> steps) {
         String problem = network == null ? null : objection.to(network);
         if (network == null) {
             fail(JoinFailure.MALFORMED, steps);
         } else if (problem != null) {
             close();
-            steps.add(new JoinStep.Failed(JoinFailure.UNWANTED, problem, 0));
+            steps.add(new JoinAction.Failed(JoinFailure.UNWANTED, problem, 0));
         } else {
             present(steps);
         }
     }
 
-    private void present(List<JoinStep> steps) {
+    private void present(List<JoinAction> steps) {
         state = State.PRESENT;
         byte[] send = new byte[32];
         byte[] receive = new byte[32];
@@ -224,10 +225,10 @@ public final class JoinInitiator implements AutoCloseable {
         if (newerRecord != null) {
             message = JoinMessage.Fields.withNewerRecord(message, newerRecord);
         }
-        steps.add(new JoinStep.Send(channel.seal(message)));
+        steps.add(new JoinAction.Send(channel.seal(message)));
     }
 
-    private void onMessage(JoinMessage message, List<JoinStep> steps) {
+    private void onMessage(JoinMessage message, List<JoinAction> steps) {
         switch (message) {
             case JoinMessage.Welcome it when state == State.PRESENT -> onWelcome(it, steps);
             case JoinMessage.Nodes(List<KnownNode> some) when state == State.WELCOMED -> {
@@ -260,7 +261,7 @@ public final class JoinInitiator implements AutoCloseable {
         }
     }
 
-    private void onUnknownDenial(int code, List<JoinStep> steps) {
+    private void onUnknownDenial(int code, List<JoinAction> steps) {
         close();
         String message =
                 "the node at "
@@ -268,20 +269,20 @@ public final class JoinInitiator implements AutoCloseable {
                         + " refused this node for a reason unknown to this release (code "
                         + code
                         + "); see that node's log, or upgrade Warren here and try again";
-        steps.add(new JoinStep.Failed(JoinFailure.WRONG_VERSION, message, 0));
+        steps.add(new JoinAction.Failed(JoinFailure.WRONG_VERSION, message, 0));
     }
 
-    private void joined(JoinMessage.Welcome it, List<JoinStep> steps) {
+    private void joined(JoinMessage.Welcome it, List<JoinAction> steps) {
         close();
         steps.add(
-                new JoinStep.Joined(
+                new JoinAction.Joined(
                         it.cluster(),
                         it.record(),
                         List.copyOf(nodes),
-                        new JoinStep.News(it.epochs(), evictions)));
+                        new JoinAction.News(it.epochs(), evictions)));
     }
 
-    private void onWelcome(JoinMessage.Welcome it, List<JoinStep> steps) {
+    private void onWelcome(JoinMessage.Welcome it, List<JoinAction> steps) {
         byte[] signed = JoinProof.message(JoinLayout.RESPONDER_PROOF, handshake.hash());
         if (!it.cluster().id().equals(cluster)
                 || !it.record().isSignedFor(cluster)
@@ -294,13 +295,13 @@ public final class JoinInitiator implements AutoCloseable {
         }
     }
 
-    private void fail(JoinFailure reason, List<JoinStep> steps) {
+    private void fail(JoinFailure reason, List<JoinAction> steps) {
         fail(reason, 0, steps);
     }
 
-    private void fail(JoinFailure reason, long sequence, List<JoinStep> steps) {
+    private void fail(JoinFailure reason, long sequence, List<JoinAction> steps) {
         close();
-        steps.add(new JoinStep.Failed(reason, message(reason), sequence));
+        steps.add(new JoinAction.Failed(reason, message(reason), sequence));
     }
 
     private String message(JoinFailure reason) {

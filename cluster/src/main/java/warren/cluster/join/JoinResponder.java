@@ -146,8 +146,8 @@ public final class JoinResponder implements AutoCloseable {
     }
 
     /// @param bytes the next bytes of the stream, in pieces of any size; not kept
-    public List<JoinStep> onBytes(byte[] bytes) {
-        List<JoinStep> steps = new ArrayList<>();
+    public List<JoinAction> onBytes(byte[] bytes) {
+        List<JoinAction> steps = new ArrayList<>();
         // The joining node sends nothing after PRESENT, so later bytes are ignored.
         if (state == State.HELLO || state == State.PRESENT) {
             channel.append(bytes);
@@ -166,8 +166,8 @@ public final class JoinResponder implements AutoCloseable {
     }
 
     /// Answers the joining node, which the owner has installed. Creates the steps lazily. Denies
-    /// the joining node if it was evicted meanwhile. Call it once, after [JoinStep.Install].
-    public Iterator<JoinStep> installed() {
+    /// the joining node if it was evicted meanwhile. Call it once, after [JoinAction.Install].
+    public Iterator<JoinAction> installed() {
         if (state == State.OVER) { // the stream ended meanwhile
             return Collections.emptyIterator();
         }
@@ -180,7 +180,7 @@ public final class JoinResponder implements AutoCloseable {
         List<Epoch> epochs = membership.epochs();
         Denial denial = checkAccess(Objects.requireNonNull(joiner), false);
         if (denial != null) {
-            List<JoinStep> steps = new ArrayList<>();
+            List<JoinAction> steps = new ArrayList<>();
             deny(denial, 0, steps);
             return steps.iterator();
         }
@@ -201,8 +201,8 @@ public final class JoinResponder implements AutoCloseable {
     }
 
     /// Call it when the stream has ended.
-    public List<JoinStep> onEnd() {
-        List<JoinStep> steps = new ArrayList<>();
+    public List<JoinAction> onEnd() {
+        List<JoinAction> steps = new ArrayList<>();
         if (state != State.OVER) {
             fail(JoinFailure.CLOSED, steps);
         }
@@ -216,7 +216,7 @@ public final class JoinResponder implements AutoCloseable {
         channel.close();
     }
 
-    private void onFrame(byte[] frame, List<JoinStep> steps) {
+    private void onFrame(byte[] frame, List<JoinAction> steps) {
         if (redemption != null) {
             steps.addAll(redemption.onProof(frame));
             close();
@@ -226,7 +226,7 @@ public final class JoinResponder implements AutoCloseable {
             state = State.PRESENT;
             redemption = new RedemptionResponder(channel, identity, issuer);
             steps.addAll(redemption.onRedeem(frame, membership.descriptor(), gate, random));
-            if (steps.getLast() instanceof JoinStep.Failed) {
+            if (steps.getLast() instanceof JoinAction.Failed) {
                 close();
             }
             return;
@@ -237,7 +237,7 @@ public final class JoinResponder implements AutoCloseable {
         }
         if (state == State.HELLO && frame[0] == JoinLayout.FRAME_GREETING) {
             close(); // an issuer has dialed a host that is a member already, which is no failure
-            steps.add(new JoinStep.Done());
+            steps.add(new JoinAction.Done());
             return;
         }
         if (state == State.HELLO && frame[0] == JoinLayout.FRAME_LOOKUP) {
@@ -260,19 +260,19 @@ public final class JoinResponder implements AutoCloseable {
         }
     }
 
-    private void onEpoch(byte[] frame, EpochExchange.Peers members, List<JoinStep> steps) {
+    private void onEpoch(byte[] frame, EpochExchange.Peers members, List<JoinAction> steps) {
         int epoch = secrets.getFirst().number();
         byte[] reply = EpochExchange.reply(frame, cluster, identity, epoch, members, gate, random);
         if (reply == null) {
             refuse(JoinFailure.WRONG_SECRET, steps);
         } else {
             close();
-            steps.add(new JoinStep.Send(reply));
-            steps.add(new JoinStep.Done());
+            steps.add(new JoinAction.Send(reply));
+            steps.add(new JoinAction.Done());
         }
     }
 
-    private void onBroken(List<JoinStep> steps) {
+    private void onBroken(List<JoinAction> steps) {
         if (state == State.HELLO) {
             refuse(JoinFailure.MALFORMED, steps);
         } else {
@@ -280,7 +280,7 @@ public final class JoinResponder implements AutoCloseable {
         }
     }
 
-    private void onHello(byte[] frame, List<JoinStep> steps) {
+    private void onHello(byte[] frame, List<JoinAction> steps) {
         if (frame.length < 2 || frame[0] != JoinLayout.FRAME_HELLO) {
             refuse(JoinFailure.MALFORMED, steps);
             return;
@@ -336,8 +336,8 @@ public final class JoinResponder implements AutoCloseable {
         return matching;
     }
 
-    private void answer(JoinHandshake handshake, byte[] second, List<JoinStep> steps) {
-        steps.add(new JoinStep.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_ANSWER, second)));
+    private void answer(JoinHandshake handshake, byte[] second, List<JoinAction> steps) {
+        steps.add(new JoinAction.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_ANSWER, second)));
         handshakeHash = handshake.hash();
         byte[] receive = new byte[32];
         byte[] send = new byte[32];
@@ -347,7 +347,7 @@ public final class JoinResponder implements AutoCloseable {
     }
 
     private void onPresent(
-            JoinMessage.Present present, @Nullable NodeRecord newer, List<JoinStep> steps) {
+            JoinMessage.Present present, @Nullable NodeRecord newer, List<JoinAction> steps) {
         NodeRecord record = present.record();
         byte[] signed = JoinProof.message(JoinLayout.INITIATOR_PROOF, handshakeHash);
         if (!record.isSignedFor(cluster) || !record.identity().verify(signed, present.proof())) {
@@ -384,7 +384,7 @@ public final class JoinResponder implements AutoCloseable {
         return mayBeNew || membership.isMember(id) ? null : Denial.OUTDATED;
     }
 
-    private void admit(NodeRecord record, List<KnownNode> known, List<JoinStep> steps) {
+    private void admit(NodeRecord record, List<KnownNode> known, List<JoinAction> steps) {
         KnownNode held = null;
         for (KnownNode node : known) {
             if (node.record().id().equals(record.id())) {
@@ -402,7 +402,7 @@ public final class JoinResponder implements AutoCloseable {
             int incarnation = held == null ? 1 : Math.max(1, held.incarnation());
             joiner = record.id();
             steps.add(
-                    new JoinStep.Install(
+                    new JoinAction.Install(
                             new KnownNode(record, MemberState.ALIVE, incarnation),
                             Objects.requireNonNull(proved).tag()));
         }
@@ -423,23 +423,23 @@ public final class JoinResponder implements AutoCloseable {
         throw new IllegalStateException("this node is missing from the known nodes");
     }
 
-    private void send(byte[] message, List<JoinStep> steps) {
-        steps.add(new JoinStep.Send(channel.seal(message)));
+    private void send(byte[] message, List<JoinAction> steps) {
+        steps.add(new JoinAction.Send(channel.seal(message)));
     }
 
-    private void refuse(JoinFailure reason, List<JoinStep> steps) {
-        steps.add(new JoinStep.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_REFUSED, EMPTY)));
+    private void refuse(JoinFailure reason, List<JoinAction> steps) {
+        steps.add(new JoinAction.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_REFUSED, EMPTY)));
         fail(reason, steps);
     }
 
-    private void deny(Denial denial, long argument, List<JoinStep> steps) {
+    private void deny(Denial denial, long argument, List<JoinAction> steps) {
         send(JoinMessage.denied(denial, argument), steps);
         fail(denial.failure(), steps);
     }
 
-    private void fail(JoinFailure reason, List<JoinStep> steps) {
+    private void fail(JoinFailure reason, List<JoinAction> steps) {
         close();
-        steps.add(new JoinStep.Failed(reason, message(reason), 0));
+        steps.add(new JoinAction.Failed(reason, message(reason), 0));
     }
 
     private static String message(JoinFailure reason) {

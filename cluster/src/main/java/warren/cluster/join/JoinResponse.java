@@ -11,7 +11,7 @@ import warren.cluster.secret.Eviction;
 /// The messages that a joining node gets once it is installed: WELCOME, EVICTIONS, NODES, END. Each
 /// message is built and sealed lazily. So a slow reader makes us hold one message, not the whole
 /// response, which takes eight megabytes for a full cluster.
-final class JoinResponse implements Iterator<JoinStep> {
+final class JoinResponse implements Iterator<JoinAction> {
     private final JoinChannel channel;
     private final Iterator<Eviction> evictions;
     private final Iterator<KnownNode> nodes;
@@ -34,16 +34,16 @@ final class JoinResponse implements Iterator<JoinStep> {
     }
 
     @Override
-    public JoinStep next() {
+    public JoinAction next() {
         if (done) {
             throw new NoSuchElementException();
         }
         if (ended) {
             done = true;
             channel.close();
-            return new JoinStep.Done();
+            return new JoinAction.Done();
         }
-        return new JoinStep.Send(channel.seal(message()));
+        return new JoinAction.Send(channel.seal(message()));
     }
 
     private byte[] message() {

@@ -26,8 +26,8 @@ final class RedemptionResponder {
         this.issuer = issuer;
     }
 
-    /// Answers a REDEEM frame. The last step is [JoinStep.Failed] unless the exchange continues.
-    List<JoinStep> onRedeem(
+    /// Answers a REDEEM frame. The last step is [JoinAction.Failed] unless the exchange continues.
+    List<JoinAction> onRedeem(
             byte[] frame,
             ClusterDescriptor cluster,
             JoinResponder.Gate gate,
@@ -57,7 +57,7 @@ final class RedemptionResponder {
         }
     }
 
-    private List<JoinStep> answer(JoinHandshake handshake, byte[] second) {
+    private List<JoinAction> answer(JoinHandshake handshake, byte[] second) {
         handshakeHash = handshake.hash();
         byte[] receive = new byte[32];
         byte[] send = new byte[32];
@@ -65,12 +65,12 @@ final class RedemptionResponder {
         channel.secure(send, receive);
         byte[] proof = RedemptionCodec.proof(RedemptionCodec.ISSUER, identity, handshakeHash);
         return List.of(
-                new JoinStep.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_ANSWER, second)),
-                new JoinStep.Send(channel.seal(proof)));
+                new JoinAction.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_ANSWER, second)),
+                new JoinAction.Send(channel.seal(proof)));
     }
 
     /// Answers the holder's proof, which ends the exchange.
-    List<JoinStep> onProof(byte[] frame) {
+    List<JoinAction> onProof(byte[] frame) {
         IdentityKey holder =
                 RedemptionCodec.verify(RedemptionCodec.HOLDER, channel.open(frame), handshakeHash);
         if (holder == null) {
@@ -79,25 +79,25 @@ final class RedemptionResponder {
         Redemption decision = issuer.redeem(id, holder.id());
         grantee = decision instanceof Redemption.Granted ? holder.id() : null;
         byte[] message = RedemptionCodec.decision(decision);
-        JoinStep reply = new JoinStep.Send(channel.seal(message));
+        JoinAction reply = new JoinAction.Send(channel.seal(message));
         Arrays.fill(message, (byte) 0);
         return List.of(
                 reply,
                 decision instanceof Redemption.Denied denied
                         ? failed(denied.message() + " (ID " + id + ")")
-                        : new JoinStep.Done());
+                        : new JoinAction.Done());
     }
 
     @Nullable NodeId grantee() {
         return grantee;
     }
 
-    private static List<JoinStep> refuse() {
+    private static List<JoinAction> refuse() {
         return JoinChannel.refusal(
                 JoinFailure.BAD_PROOF, "an invitation that this node did not issue was refused");
     }
 
-    private static JoinStep failed(String message) {
-        return new JoinStep.Failed(JoinFailure.BAD_PROOF, message, 0);
+    private static JoinAction failed(String message) {
+        return new JoinAction.Failed(JoinFailure.BAD_PROOF, message, 0);
     }
 }

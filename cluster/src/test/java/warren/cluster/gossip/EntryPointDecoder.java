@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Random;
 import warren.cluster.join.EpochExchange;
 import warren.cluster.join.Invitation;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.cluster.node.Capability;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -92,6 +92,6 @@ final class EntryPointDecoder {
                         reports.add(member + " epoch=" + epoch);
                     }
                 });
-        return ((JoinStep.Send) responder.onBytes(request).getFirst()).bytes();
+        return ((JoinAction.Send) responder.onBytes(request).getFirst()).bytes();
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import warren.cluster.join.JoinStep;
+import warren.cluster.join.JoinAction;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.KnownNode;
@@ -263,11 +263,11 @@ final class EvictedNodeTest {
                 }
             }
             target.welcomed(
-                    new JoinStep.Joined(
+                    new JoinAction.Joined(
                             new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1),
                             hostile.gossip().own(),
                             list,
-                            new JoinStep.News(chain, List.of(eviction(any(members), hostile)))));
+                            new JoinAction.News(chain, List.of(eviction(any(members), hostile)))));
         }
 
         /// A datagram sealed as well as it can be, under any secret that the node knows, in its own
@@ -391,7 +391,7 @@ final class EvictedNodeTest {
 
         /// Whether the node was misled for so long that it has no secret in common with the others.
         private static boolean isRefused(MemoryNode node, MemoryNode by) {
-            return node.join(by).getLast() instanceof JoinStep.Failed;
+            return node.join(by).getLast() instanceof JoinAction.Failed;
         }
 
         private static ClusterSecret newest(MemoryNode node) {

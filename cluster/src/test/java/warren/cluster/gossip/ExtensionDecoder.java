@@ -5,8 +5,8 @@ import static warren.cluster.gossip.WireDecoder.RECEIVER;
 import static warren.cluster.gossip.WireDecoder.SENDER;
 
 import java.util.List;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinInitiator;
-import warren.cluster.join.JoinStep;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireguardKeys;
 import warren.cluster.probe.KeyNotice;
@@ -23,7 +23,7 @@ final class ExtensionDecoder {
             case "flat-join-reply" -> {
                 JoinInitiator initiator = WireDecoder.initiator();
                 initiator.start();
-                JoinStep.Joined joined = (JoinStep.Joined) initiator.onBytes(bytes).getLast();
+                JoinAction.Joined joined = (JoinAction.Joined) initiator.onBytes(bytes).getLast();
                 yield "flat=" + joined.cluster().network().flat();
             }
             default -> WireDecoder.decode(format, bytes);

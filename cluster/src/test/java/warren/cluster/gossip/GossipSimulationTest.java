@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.cluster.join.JoinStep;
+import warren.cluster.join.JoinAction;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -124,8 +124,8 @@ final class GossipSimulationTest {
         cluster.populate(300);
         cluster.run(10 * SECOND);
         MemoryNode joiner = cluster.bootStranger();
-        List<JoinStep> steps = joiner.joinInTime(cluster.nodes().get(17));
-        assertInstanceOf(JoinStep.Joined.class, steps.getLast(), steps::toString);
+        List<JoinAction> steps = joiner.joinInTime(cluster.nodes().get(17));
+        assertInstanceOf(JoinAction.Joined.class, steps.getLast(), steps::toString);
         await(cluster, 6, "joined");
     }
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import warren.cluster.join.JoinStep;
+import warren.cluster.join.JoinAction;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.KnownNode;
@@ -182,16 +182,17 @@ final class InventedIdentityTest {
         return new Epochs(rest).with(new Epoch(next, step)).held();
     }
 
-    private static JoinStep.Joined answer(MemoryNode by, List<Epoch> chain, MemoryNode... listed) {
+    private static JoinAction.Joined answer(
+            MemoryNode by, List<Epoch> chain, MemoryNode... listed) {
         List<KnownNode> list =
                 Stream.concat(Stream.of(by), Stream.of(listed))
                         .map(node -> new KnownNode(node.gossip().own(), MemberState.ALIVE, 1))
                         .toList();
-        return new JoinStep.Joined(
+        return new JoinAction.Joined(
                 new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1),
                 by.gossip().own(),
                 list,
-                new JoinStep.News(chain, List.of()));
+                new JoinAction.News(chain, List.of()));
     }
 
     /// The members agree, without the node that does not belong to them.

@@ -7,11 +7,11 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinPipe;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Identity;
@@ -264,13 +264,13 @@ public final class MemoryNode {
 
     /// Runs the join exchange with another node at once: with the newest secret, and if the other
     /// does not know it, with older ones.
-    public List<JoinStep> join(MemoryNode at) {
-        List<JoinStep> result = List.of();
+    public List<JoinAction> join(MemoryNode at) {
+        List<JoinAction> result = List.of();
         for (Epoch epoch : gossip().epochs()) {
             result = join(at, epoch.secret());
             boolean unknown =
                     !result.isEmpty()
-                            && result.getLast() instanceof JoinStep.Failed failed
+                            && result.getLast() instanceof JoinAction.Failed failed
                             && failed.reason() == JoinFailure.WRONG_SECRET;
             if (!unknown) {
                 break;
@@ -282,19 +282,19 @@ public final class MemoryNode {
     /// Runs the join exchange with its delays on the underlay, while the cluster continues: a round
     /// trip for TCP, and a one-way delay for each turn. Always the real exchange, whatever the
     /// cluster's size. Do not call it from within an event.
-    public List<JoinStep> joinInTime(MemoryNode at) {
+    public List<JoinAction> joinInTime(MemoryNode at) {
         cluster.run(2 * cluster.delay());
         return exchange(at, cluster.secret(), new Turns());
     }
 
     /// Applies an answer that came without an exchange.
-    void welcomed(JoinStep.Joined joined) {
+    void welcomed(JoinAction.Joined joined) {
         gossip().welcomed(joined, cluster.now());
         settle();
     }
 
     /// Runs the join exchange under one secret.
-    private List<JoinStep> join(MemoryNode at, ClusterSecret secret) {
+    private List<JoinAction> join(MemoryNode at, ClusterSecret secret) {
         if (!cluster.joinsReally()) {
             at.learn(List.of(new KnownNode(gossip().own(), MemberState.ALIVE, 1)));
             at.tunnel.install(this);
@@ -304,7 +304,7 @@ public final class MemoryNode {
         return exchange(at, secret, JoinPipe.Middle.honest());
     }
 
-    private List<JoinStep> exchange(MemoryNode at, ClusterSecret secret, JoinPipe.Middle middle) {
+    private List<JoinAction> exchange(MemoryNode at, ClusterSecret secret, JoinPipe.Middle middle) {
         JoinInitiator initiator =
                 new JoinInitiator(
                         at.name(),
@@ -320,14 +320,14 @@ public final class MemoryNode {
                         at.identity,
                         at.new Membership(),
                         cluster.random());
-        List<JoinStep> result =
+        List<JoinAction> result =
                 JoinPipe.run(initiator, responder, install -> at.admit(install, this), middle);
-        for (JoinStep step : result) {
-            if (step instanceof JoinStep.Joined joined) {
+        for (JoinAction step : result) {
+            if (step instanceof JoinAction.Joined joined) {
                 gossip().welcomed(joined, cluster.now());
                 settle();
             }
-            if (step instanceof JoinStep.Failed(JoinFailure reason, _, long above)
+            if (step instanceof JoinAction.Failed(JoinFailure reason, _, long above)
                     && reason == JoinFailure.OUTRUN) {
                 publishAbove(above);
                 return exchange(at, secret, middle);
@@ -428,7 +428,7 @@ public final class MemoryNode {
         settle();
     }
 
-    private void admit(JoinStep.Install install, MemoryNode from) {
+    private void admit(JoinAction.Install install, MemoryNode from) {
         cluster.beforeInstall().run();
         gossip().admit(install.newcomer(), install.tag(), cluster.now());
         settle();

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinFailure;
-import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.KnownNode;
@@ -403,11 +403,11 @@ final class RotationSimulationTest {
         MemoryNode outsider = cluster.boot();
         outsider.rotate();
         member.welcomed(
-                new JoinStep.Joined(
+                new JoinAction.Joined(
                         new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1),
                         outsider.gossip().own(),
                         List.of(new KnownNode(outsider.gossip().own(), MemberState.ALIVE, 1)),
-                        new JoinStep.News(outsider.gossip().epochs(), List.of())));
+                        new JoinAction.News(outsider.gossip().epochs(), List.of())));
         assertEquals(1, epoch(member), cluster::trace);
         assertEquals(3, member.gossip().members().size(), cluster::trace);
     }
@@ -549,8 +549,8 @@ final class RotationSimulationTest {
         return tag(cluster.nodes().getFirst());
     }
 
-    private static JoinFailure denial(List<JoinStep> ends) {
-        return ((JoinStep.Failed) ends.getLast()).reason();
+    private static JoinFailure denial(List<JoinAction> ends) {
+        return ((JoinAction.Failed) ends.getLast()).reason();
     }
 
     private static void awaitOneEpoch(

@@ -10,10 +10,10 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinMessage;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Identity;
@@ -155,7 +155,7 @@ final class WireDecoder {
                 : "invalid";
     }
 
-    private static String steps(List<JoinStep> steps) {
+    private static String steps(List<JoinAction> steps) {
         return describe(steps.getLast());
     }
 
@@ -182,9 +182,9 @@ final class WireDecoder {
                             node.incarnation(),
                             NodeRecord.parse(node.record()));
             case GossipUpdate.Page page -> "Page " + page(page.bytes());
-            case JoinStep.Failed failed -> failed.reason().name();
-            case JoinStep.News news -> words(news.epochs(), news.evictions());
-            case JoinStep _, GossipDatagram _ when value instanceof Record -> components(value);
+            case JoinAction.Failed failed -> failed.reason().name();
+            case JoinAction.News news -> words(news.epochs(), news.evictions());
+            case JoinAction _, GossipDatagram _ when value instanceof Record -> components(value);
             default -> value.toString();
         };
     }

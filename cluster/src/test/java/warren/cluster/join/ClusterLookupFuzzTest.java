@@ -24,8 +24,8 @@ final class ClusterLookupFuzzTest {
     @FuzzTest
     void neitherSideAcceptsAFrameWithoutTheSecret(byte[] body) {
         byte[] frame = JoinChannel.handshakeFrame(JoinLayout.FRAME_LOOKUP, body);
-        List<JoinStep> steps = reply(frame, _ -> fail("asked the rate limit"));
-        assertInstanceOf(JoinStep.Failed.class, steps.getLast());
+        List<JoinAction> steps = reply(frame, _ -> fail("asked the rate limit"));
+        assertInstanceOf(JoinAction.Failed.class, steps.getLast());
         try (ClusterLookup lookup = new ClusterLookup()) {
             lookup.start(SECRET, new Random(3));
             lookup.onBytes(frame);
@@ -48,14 +48,15 @@ final class ClusterLookupFuzzTest {
     void theHolderOfTheSecretLearnsTheIdWithinTheRateLimit() {
         try (ClusterLookup lookup = new ClusterLookup()) {
             byte[] request = lookup.start(SECRET, new Random(3));
-            assertInstanceOf(JoinStep.Failed.class, reply(request, _ -> false).getFirst());
+            assertInstanceOf(JoinAction.Failed.class, reply(request, _ -> false).getFirst());
             assertTrue(
-                    lookup.onBytes(((JoinStep.Send) reply(request, _ -> true).getFirst()).bytes()));
+                    lookup.onBytes(
+                            ((JoinAction.Send) reply(request, _ -> true).getFirst()).bytes()));
             assertEquals(CLUSTER, lookup.cluster());
         }
     }
 
-    private static List<JoinStep> reply(byte[] request, JoinResponder.Gate gate) {
+    private static List<JoinAction> reply(byte[] request, JoinResponder.Gate gate) {
         byte[] frame = Arrays.copyOfRange(request, 2, request.length);
         return ClusterLookup.reply(frame, CLUSTER, SECRET, gate, new Random(4));
     }

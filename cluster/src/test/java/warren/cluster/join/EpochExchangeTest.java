@@ -94,7 +94,7 @@ final class EpochExchangeTest {
     }
 
     private static byte[] reply(JoinResponder responder, byte[] request) {
-        return ((JoinStep.Send) responder.onBytes(request).getFirst()).bytes();
+        return ((JoinAction.Send) responder.onBytes(request).getFirst()).bytes();
     }
 
     /// A node at epoch 9 whose only peer is b.

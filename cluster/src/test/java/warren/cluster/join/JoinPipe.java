@@ -37,32 +37,32 @@ public final class JoinPipe {
     }
 
     /// @return the initiator's last steps, preceded by the responder's
-    public static List<JoinStep> run(
+    public static List<JoinAction> run(
             JoinInitiator initiator,
             JoinResponder responder,
-            Consumer<JoinStep.Install> installer) {
+            Consumer<JoinAction.Install> installer) {
         return run(initiator, responder, installer, Middle.honest());
     }
 
-    public static List<JoinStep> run(
+    public static List<JoinAction> run(
             JoinInitiator initiator,
             JoinResponder responder,
-            Consumer<JoinStep.Install> installer,
+            Consumer<JoinAction.Install> installer,
             Middle middle) {
-        List<JoinStep> ends = new ArrayList<>();
+        List<JoinAction> ends = new ArrayList<>();
         List<byte[]> up = bytes(initiator.start(), ends);
         while (!up.isEmpty()) {
-            List<JoinStep> answers = new ArrayList<>();
+            List<JoinAction> answers = new ArrayList<>();
             for (byte[] bytes : up) {
                 answers.addAll(responder.onBytes(middle.toResponder(bytes)));
             }
-            for (JoinStep step : List.copyOf(answers)) {
-                if (step instanceof JoinStep.Install install) {
+            for (JoinAction step : List.copyOf(answers)) {
+                if (step instanceof JoinAction.Install install) {
                     installer.accept(install);
                     responder.installed().forEachRemaining(answers::add);
                 }
             }
-            List<JoinStep> replies = new ArrayList<>();
+            List<JoinAction> replies = new ArrayList<>();
             for (byte[] bytes : bytes(answers, ends)) {
                 replies.addAll(initiator.onBytes(middle.toInitiator(bytes)));
             }
@@ -75,10 +75,10 @@ public final class JoinPipe {
         return ends;
     }
 
-    private static List<byte[]> bytes(List<JoinStep> steps, List<JoinStep> others) {
+    private static List<byte[]> bytes(List<JoinAction> steps, List<JoinAction> others) {
         List<byte[]> bytes = new ArrayList<>();
-        for (JoinStep step : steps) {
-            if (step instanceof JoinStep.Send(byte[] sent)) {
+        for (JoinAction step : steps) {
+            if (step instanceof JoinAction.Send(byte[] sent)) {
                 bytes.add(sent);
             } else {
                 others.add(step);

@@ -61,10 +61,10 @@ final class JoinTest {
         for (int i = 10; i < 90; i++) { // more than one chunk
             known.add(KnownNode.unheard(Nodes.record(Nodes.identity(i), "n" + i, i)));
         }
-        List<JoinStep> ends = run(initiator(SECRET), responder());
+        List<JoinAction> ends = run(initiator(SECRET), responder());
         assertEquals(1, installed.size());
         assertEquals(joiner.id(), installed.getFirst().record().id());
-        JoinStep.Joined joined = assertInstanceOf(JoinStep.Joined.class, ends.getLast());
+        JoinAction.Joined joined = assertInstanceOf(JoinAction.Joined.class, ends.getLast());
         assertEquals(known, joined.nodes());
         assertEquals("lab", joined.cluster().name());
         assertEquals(OverlayNetwork.DEFAULT, joined.cluster().network());
@@ -88,12 +88,12 @@ final class JoinTest {
         isMember = true;
         JoinInitiator initiator = initiator(SECRET);
         JoinResponder responder = responder();
-        List<JoinStep> answer = responder.onBytes(bytes(initiator.start()));
+        List<JoinAction> answer = responder.onBytes(bytes(initiator.start()));
         responder.onBytes(bytes(initiator.onBytes(bytes(answer))));
         furthest = 0;
-        Iterator<JoinStep> steps = responder.installed();
-        assertInstanceOf(JoinStep.Send.class, steps.next(), "WELCOME");
-        assertInstanceOf(JoinStep.Send.class, steps.next(), "the first NODES");
+        Iterator<JoinAction> steps = responder.installed();
+        assertInstanceOf(JoinAction.Send.class, steps.next(), "WELCOME");
+        assertInstanceOf(JoinAction.Send.class, steps.next(), "the first NODES");
         assertTrue(furthest > 0 && furthest < 150, "read up to record " + furthest);
         steps.forEachRemaining(step -> {});
         assertEquals(known.size() - 1, furthest);
@@ -104,13 +104,13 @@ final class JoinTest {
     @Test
     void theWrongSecretGetsOneClearErrorAndOneFixedFrame() {
         List<byte[]> down = new ArrayList<>();
-        List<JoinStep> ends =
+        List<JoinAction> ends =
                 JoinPipe.run(
                         initiator(Nodes.secret(2)),
                         responder(),
                         this::install,
                         JoinPipe.Middle.of(bytes -> bytes, bytes -> keep(bytes, down)));
-        JoinStep.Failed failed = assertInstanceOf(JoinStep.Failed.class, ends.getLast());
+        JoinAction.Failed failed = assertInstanceOf(JoinAction.Failed.class, ends.getLast());
         assertEquals(JoinFailure.WRONG_SECRET, failed.reason());
         assertEquals(
                 "the secret in this token does not match the cluster at " + HOST, failed.message());
@@ -140,9 +140,10 @@ final class JoinTest {
         assertTrue(installed.isEmpty());
 
         isMember = true;
-        JoinStep.Joined joined =
+        JoinAction.Joined joined =
                 assertInstanceOf(
-                        JoinStep.Joined.class, run(initiator(older), responder(secrets)).getLast());
+                        JoinAction.Joined.class,
+                        run(initiator(older), responder(secrets)).getLast());
         assertEquals(epochs, joined.news().epochs());
     }
 
@@ -151,9 +152,9 @@ final class JoinTest {
         for (int i = 0; i < 200; i++) { // more than one chunk
             evictions.add(Eviction.sign(new NodeId(1, i), "x" + i, member, Nodes.CLUSTER));
         }
-        JoinStep.Joined joined =
+        JoinAction.Joined joined =
                 assertInstanceOf(
-                        JoinStep.Joined.class, run(initiator(SECRET), responder()).getLast());
+                        JoinAction.Joined.class, run(initiator(SECRET), responder()).getLast());
         assertEquals(evictions, joined.news().evictions());
     }
 
@@ -166,9 +167,9 @@ final class JoinTest {
         }
         isMember = true;
         known.add(new KnownNode(Nodes.record(joiner, "new", 1), MemberState.ALIVE, 1));
-        JoinStep.Joined joined =
+        JoinAction.Joined joined =
                 assertInstanceOf(
-                        JoinStep.Joined.class, run(initiator(SECRET), responder()).getLast());
+                        JoinAction.Joined.class, run(initiator(SECRET), responder()).getLast());
         assertEquals(RecordJudge.MAX_RECORDS + 1, joined.nodes().size());
     }
 
@@ -182,7 +183,7 @@ final class JoinTest {
             known.add(new KnownNode(departed, MemberState.ALIVE, 1));
         }
         known.add(new KnownNode(departed, state, 1));
-        assertInstanceOf(JoinStep.Joined.class, run(initiator(SECRET), responder()).getLast());
+        assertInstanceOf(JoinAction.Joined.class, run(initiator(SECRET), responder()).getLast());
 
         known.set(known.size() - 1, new KnownNode(departed, MemberState.SUSPECT, 1));
         assertEquals(JoinFailure.FULL, failure(run(initiator(SECRET), responder())));
@@ -212,11 +213,11 @@ final class JoinTest {
                 JoinPipe.Middle.of(bytes -> keep(bytes, up), bytes -> bytes));
         assertEquals(1, installed.size());
         JoinResponder replayed = responder();
-        List<JoinStep> steps = new ArrayList<>();
+        List<JoinAction> steps = new ArrayList<>();
         for (byte[] bytes : up) {
             steps.addAll(replayed.onBytes(bytes));
         }
-        assertInstanceOf(JoinStep.Send.class, steps.getFirst());
+        assertInstanceOf(JoinAction.Send.class, steps.getFirst());
         assertEquals(JoinFailure.MALFORMED, failure(steps));
         assertEquals(2, steps.size());
     }
@@ -227,11 +228,11 @@ final class JoinTest {
             for (int bit = 0; bit < 64 * 8; bit += 57) {
                 Flip flip = new Flip(frame, bit);
                 installed.clear();
-                List<JoinStep> ends =
+                List<JoinAction> ends =
                         JoinPipe.run(initiator(SECRET), responder(), this::install, flip);
                 if (flip.flipped) {
                     assertInstanceOf(
-                            JoinStep.Failed.class,
+                            JoinAction.Failed.class,
                             ends.getLast(),
                             "frame " + frame + " bit " + bit);
                     assertTrue(frame > 2 || installed.isEmpty());
@@ -245,14 +246,14 @@ final class JoinTest {
         isMember = true;
         JoinInitiator initiator = initiator(SECRET);
         JoinResponder responder = responder();
-        List<JoinStep> up = initiator.start();
-        JoinStep last = up.getLast();
-        while (!(last instanceof JoinStep.Joined)) {
-            List<JoinStep> down = new ArrayList<>();
+        List<JoinAction> up = initiator.start();
+        JoinAction last = up.getLast();
+        while (!(last instanceof JoinAction.Joined)) {
+            List<JoinAction> down = new ArrayList<>();
             for (byte b : bytes(up)) {
                 down.addAll(responder.onBytes(new byte[] {b}));
             }
-            if (down.getLast() instanceof JoinStep.Install) {
+            if (down.getLast() instanceof JoinAction.Install) {
                 responder.installed().forEachRemaining(down::add);
             }
             up = new ArrayList<>();
@@ -275,9 +276,9 @@ final class JoinTest {
     @Test
     void staleRecordIsDeniedWithTheSequenceToExceed() {
         known.add(KnownNode.unheard(Nodes.record(joiner, "new", 41)));
-        JoinStep.Failed failed =
+        JoinAction.Failed failed =
                 assertInstanceOf(
-                        JoinStep.Failed.class, run(initiator(SECRET), responder()).getLast());
+                        JoinAction.Failed.class, run(initiator(SECRET), responder()).getLast());
         assertEquals(JoinFailure.OUTRUN, failed.reason());
         assertEquals(41, failed.sequence());
         assertTrue(installed.isEmpty());
@@ -378,12 +379,12 @@ final class JoinTest {
         return new JoinResponder(Nodes.CLUSTER, List.of(SECRET), member, new Membership(), random);
     }
 
-    private List<JoinStep> run(JoinInitiator initiator, JoinResponder responder) {
+    private List<JoinAction> run(JoinInitiator initiator, JoinResponder responder) {
         return JoinPipe.run(initiator, responder, this::install);
     }
 
-    private static JoinFailure failure(List<JoinStep> steps) {
-        return assertInstanceOf(JoinStep.Failed.class, steps.getLast()).reason();
+    private static JoinFailure failure(List<JoinAction> steps) {
+        return assertInstanceOf(JoinAction.Failed.class, steps.getLast()).reason();
     }
 
     private static byte[] keep(byte[] bytes, List<byte[]> where) {
@@ -391,10 +392,10 @@ final class JoinTest {
         return bytes;
     }
 
-    private static byte[] bytes(List<JoinStep> steps) {
+    private static byte[] bytes(List<JoinAction> steps) {
         WireWriter out = new WireWriter();
-        for (JoinStep step : steps) {
-            if (step instanceof JoinStep.Send(byte[] sent)) {
+        for (JoinAction step : steps) {
+            if (step instanceof JoinAction.Send(byte[] sent)) {
                 out.put(sent);
             }
         }
@@ -436,7 +437,7 @@ final class JoinTest {
         }
     }
 
-    private void install(JoinStep.Install step) {
+    private void install(JoinAction.Install step) {
         installed.add(step.newcomer());
     }
 

@@ -57,8 +57,8 @@ final class RedemptionFixture implements JoinResponder.Cluster {
             RedemptionInitiator holder, byte[] request, UnaryOperator<byte[]> network) {
         transcript.add(request);
         RedemptionInitiator.Event event = null;
-        for (JoinStep step : responder.onBytes(network.apply(request))) {
-            if (step instanceof JoinStep.Send(byte[] reply)) {
+        for (JoinAction step : responder.onBytes(network.apply(request))) {
+            if (step instanceof JoinAction.Send(byte[] reply)) {
                 transcript.add(reply);
                 for (byte each : network.apply(reply)) {
                     event = holder.onBytes(new byte[] {each});

@@ -29,7 +29,7 @@ final class UnknownDenialTest {
                                 new Random(1));
                 JoinHandshake handshake = new JoinHandshake(JoinChannel.prologue(Nodes.CLUSTER));
                 JoinChannel channel = new JoinChannel()) {
-            byte[] hello = ((JoinStep.Send) initiator.start().getFirst()).bytes();
+            byte[] hello = ((JoinAction.Send) initiator.start().getFirst()).bytes();
             byte[] ephemeral = new byte[32];
             assertNotNull(
                     handshake.readFirst(
@@ -46,8 +46,8 @@ final class UnknownDenialTest {
             channel.secure(send, receive);
 
             byte[] denial = new WireWriter().u8(JoinLayout.MESSAGE_DENIED).u8(99).u64(0).toBytes();
-            JoinStep.Failed failed =
-                    (JoinStep.Failed) initiator.onBytes(channel.seal(denial)).getFirst();
+            JoinAction.Failed failed =
+                    (JoinAction.Failed) initiator.onBytes(channel.seal(denial)).getFirst();
 
             assertEquals(JoinFailure.WRONG_VERSION, failed.reason());
             assertTrue(

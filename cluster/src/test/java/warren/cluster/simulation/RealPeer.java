@@ -15,7 +15,6 @@ import warren.net.Endpoint;
 import warren.net.IpPrefix;
 import warren.net.PrivateKey;
 import warren.wireguard.Datagram;
-import warren.wireguard.Device;
 import warren.wireguard.JceAead;
 import warren.wireguard.Keypair;
 import warren.wireguard.MessageKind;
@@ -24,8 +23,9 @@ import warren.wireguard.PacketBatch;
 import warren.wireguard.Peer;
 import warren.wireguard.SealOutcome;
 import warren.wireguard.Tai64n;
+import warren.wireguard.WireguardInterface;
 
-/// A real [Device] with one peer, which takes the same events as a [WireGuardModel].
+/// A real [WireguardInterface] with one peer, which takes the same events as a [WireGuardModel].
 final class RealPeer {
     private static final int MTU = 1420;
     private static final int HEADROOM = 16;
@@ -34,14 +34,14 @@ final class RealPeer {
     private final Outbox outbox = new Outbox();
     private final List<Datagram> sent = new ArrayList<>();
     private final LongSupplier clock;
-    private final Device device;
+    private final WireguardInterface device;
     private Peer peer;
     private int lastRandom;
 
     RealPeer(Random random, LongSupplier clock) {
         this.clock = clock;
         device =
-                new Device(
+                new WireguardInterface(
                         new JceAead(),
                         bytes -> {
                             random.nextBytes(bytes);

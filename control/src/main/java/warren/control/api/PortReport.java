@@ -13,7 +13,7 @@ import warren.control.json.Inline;
 /// @param closed why no socket accepts the connection; null if a socket does, or if that is unknown
 /// @param overloaded why connections time out; null unless an accept queue is known to be full
 public record PortReport(
-        @Inline StepResult rule,
+        @Inline CheckResponse rule,
         boolean admitsPing,
         @Nullable Integer admittedPort,
         @Nullable String listener,

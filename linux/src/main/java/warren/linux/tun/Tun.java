@@ -177,14 +177,14 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
     }
 
     private static String attach(List<Fd> opened, String name, int flags) throws ErrnoException {
-        Fd fd = TunDeviceNode.open();
+        Fd fd = TunNode.open();
         opened.add(fd);
         return attach(fd, name, flags);
     }
 
     private static Tun open(String name, int more) throws ErrnoException {
         InterfaceRequest.checked(name);
-        Fd fd = TunDeviceNode.open();
+        Fd fd = TunNode.open();
         try {
             // Without IFF_TUN_EXCL the kernel might give us another program's persistent interface.
             attach(fd, name, IFF_TUN_EXCL | more);

@@ -7,7 +7,7 @@ import java.util.List;
 import warren.linux.libc.SocketCalls;
 import warren.linux.netlink.GenericFamily;
 import warren.linux.netlink.PayloadWriter;
-import warren.net.DeviceConfig;
+import warren.net.InterfaceConfig;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 
@@ -32,18 +32,18 @@ final class ConfigCodec {
     /// The payloads of the requests that make the change, in order.
     ///
     /// @param change without removals of single allowed IPs, which older kernels do not support
-    static List<PayloadWriter> encode(String interfaceName, DeviceConfig change) {
+    static List<PayloadWriter> encode(String interfaceName, InterfaceConfig change) {
         List<PayloadWriter> requests = new ArrayList<>();
-        for (DeviceConfig part : split(change)) {
+        for (InterfaceConfig part : split(change)) {
             requests.add(request(interfaceName, part));
         }
         return requests;
     }
 
     /// The same change in parts that fit a request each.
-    static List<DeviceConfig> split(DeviceConfig change) {
-        List<DeviceConfig> parts = new ArrayList<>();
-        DeviceConfig device = change;
+    static List<InterfaceConfig> split(InterfaceConfig change) {
+        List<InterfaceConfig> parts = new ArrayList<>();
+        InterfaceConfig device = change;
         List<PeerConfig> peers = new ArrayList<>();
         int room = MAX_BYTES;
         for (PeerConfig peer : change.peers()) {
@@ -60,7 +60,7 @@ final class ConfigCodec {
                                             List.of(), all.subList(fitting, all.size()));
                 }
                 parts.add(device.withPeers(peers));
-                device = DeviceConfig.unchanged();
+                device = InterfaceConfig.unchanged();
                 peers = new ArrayList<>();
                 room = MAX_BYTES;
             }
@@ -81,7 +81,7 @@ final class ConfigCodec {
                 : peer.changingAllowedIps(List.of(), some);
     }
 
-    private static PayloadWriter request(String interfaceName, DeviceConfig part) {
+    private static PayloadWriter request(String interfaceName, InterfaceConfig part) {
         PayloadWriter out =
                 GenericFamily.header(
                                 WireguardConstants.WG_CMD_SET_DEVICE,

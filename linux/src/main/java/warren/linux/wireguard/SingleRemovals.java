@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 import warren.net.PublicKey;
@@ -22,14 +22,14 @@ final class SingleRemovals {
 
     private SingleRemovals() {}
 
-    static boolean has(DeviceConfig change) {
+    static boolean has(InterfaceConfig change) {
         return change.peers().stream().anyMatch(peer -> !peer.removeAllowedIps().isEmpty());
     }
 
     /// The same change without single removals.
     ///
     /// @param now the device's state; a prefix is removed only if that peer owns it
-    static DeviceConfig replace(DeviceConfig change, DeviceState now) {
+    static InterfaceConfig replace(InterfaceConfig change, InterfaceState now) {
         Set<IpPrefix> given = new HashSet<>();
         change.peers().forEach(peer -> given.addAll(peer.addAllowedIps()));
         List<IpPrefix> taken = new ArrayList<>();

@@ -13,8 +13,8 @@ import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.GenericFamily;
 import warren.linux.netlink.Malformed;
 import warren.linux.netlink.PayloadReader;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
@@ -144,7 +144,7 @@ final class StateCodec {
     }
 
     /// The device, after the last message.
-    DeviceState state() {
+    InterfaceState state() {
         List<PeerState> all = new ArrayList<>();
         peers.forEach(
                 (key, peer) ->
@@ -158,6 +158,6 @@ final class StateCodec {
                                         peer.txBytes,
                                         peer.persistentKeepalive,
                                         peer.allowedIps)));
-        return new DeviceState(privateKey, listenPort, fwmark, all);
+        return new InterfaceState(privateKey, listenPort, fwmark, all);
     }
 }

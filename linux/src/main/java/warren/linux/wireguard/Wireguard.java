@@ -13,8 +13,8 @@ import warren.linux.netlink.NetlinkRequest;
 import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 
 /// Reads and changes the kernel's WireGuard devices in one network namespace. Thread-safe.
 public final class Wireguard implements AutoCloseable {
@@ -50,7 +50,7 @@ public final class Wireguard implements AutoCloseable {
     ///
     /// @throws NetlinkException with `ENODEV` if there is no such interface, and with `EOPNOTSUPP`
     ///     if it is of another kind
-    public DeviceState get(String interfaceName) throws IOException {
+    public InterfaceState get(String interfaceName) throws IOException {
         String operation = "wireguard show " + interfaceName;
         PayloadWriter query =
                 GenericFamily.header(
@@ -73,10 +73,10 @@ public final class Wireguard implements AutoCloseable {
     }
 
     /// Changes a device. If the kernel rejects an attribute, those before it stay applied.
-    public void set(String interfaceName, DeviceConfig change) throws IOException {
-        DeviceConfig whole = change;
+    public void set(String interfaceName, InterfaceConfig change) throws IOException {
+        InterfaceConfig whole = change;
         if (SingleRemovals.has(change)) {
-            DeviceState now = get(interfaceName);
+            InterfaceState now = get(interfaceName);
             whole = SingleRemovals.replace(change, now);
             now.destroy();
         }

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import warren.linux.netlink.NetlinkMessage;
 import warren.linux.netlink.PayloadReader;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 
 /// Messages captured between a kernel (6.1, x86-64) and `wg`, kept in `dump/*.hex`, one message a
 /// line. The messages of the kernel have their port zeroed.
@@ -39,7 +39,7 @@ final class Captured {
     }
 
     /// The device that well-formed messages describe.
-    static DeviceState decode(List<PayloadReader> messages) {
+    static InterfaceState decode(List<PayloadReader> messages) {
         StateCodec codec = new StateCodec();
         for (PayloadReader message : messages) {
             codec.read(message);

@@ -11,9 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -33,8 +33,8 @@ class ConfigCodecTest {
     //   peer 0b… remove
     @Test
     void aChangeIsSentAsWgSendsIt() {
-        DeviceConfig change =
-                DeviceConfig.unchanged()
+        InterfaceConfig change =
+                InterfaceConfig.unchanged()
                         .withPrivateKey(new PrivateKey(Captured.key(8)))
                         .withListenPort(51820)
                         .withFwmark(0x51)
@@ -72,13 +72,13 @@ class ConfigCodecTest {
         for (int i = 0; i < 1000; i++) {
             peers.add(peer(i, prefixes(i, 2)));
         }
-        DeviceConfig change =
-                DeviceConfig.unchanged().withListenPort(51820).replacingPeers().withPeers(peers);
-        List<DeviceConfig> parts = ConfigCodec.split(change);
+        InterfaceConfig change =
+                InterfaceConfig.unchanged().withListenPort(51820).replacingPeers().withPeers(peers);
+        List<InterfaceConfig> parts = ConfigCodec.split(change);
         assertTrue(parts.size() > 2, "parts: " + parts.size());
         assertEquals(change.withPeers(parts.getFirst().peers()), parts.getFirst());
-        for (DeviceConfig part : parts.subList(1, parts.size())) {
-            assertEquals(DeviceConfig.unchanged().withPeers(part.peers()), part);
+        for (InterfaceConfig part : parts.subList(1, parts.size())) {
+            assertEquals(InterfaceConfig.unchanged().withPeers(part.peers()), part);
         }
         assertEquals(peers, arrive(change).stream().map(ConfigCodecTest::asConfig).toList());
     }
@@ -91,9 +91,9 @@ class ConfigCodecTest {
                         peer(1, prefixes(1, 1)),
                         peer(2, prefixes(2, 5000)),
                         peer(3, prefixes(3, 1)));
-        DeviceConfig change = DeviceConfig.unchanged().withPeers(peers);
+        InterfaceConfig change = InterfaceConfig.unchanged().withPeers(peers);
         assertEquals(peers, arrive(change).stream().map(ConfigCodecTest::asConfig).toList());
-        for (DeviceConfig part : ConfigCodec.split(change)) {
+        for (InterfaceConfig part : ConfigCodec.split(change)) {
             for (PeerConfig peer : part.peers()) {
                 boolean goesOn = !peers.stream().anyMatch(it -> startsAs(it, peer));
                 assertEquals(goesOn, peer.updateOnly(), "a peer that is gone is not made again");
@@ -108,14 +108,14 @@ class ConfigCodecTest {
     }
 
     /// The peers that the requests describe, read as a dump: both use the same attributes.
-    private static List<PeerState> arrive(DeviceConfig change) {
+    private static List<PeerState> arrive(InterfaceConfig change) {
         List<PayloadReader> messages = new ArrayList<>();
         for (PayloadWriter request : ConfigCodec.encode("wg0", change)) {
             byte[] bytes = request.toByteArray();
             assertTrue(bytes.length < MAX_ATTRIBUTE, "length " + bytes.length);
             messages.add(PayloadReader.of(bytes));
         }
-        DeviceState state = Captured.decode(messages);
+        InterfaceState state = Captured.decode(messages);
         assertNull(state.privateKey());
         return state.peers();
     }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 import warren.net.PeerState;
@@ -18,8 +18,8 @@ class SingleRemovalsTest {
     private static final PublicKey BETA = new PublicKey(Captured.key(5));
     private static final IpPrefix ONE = IpPrefix.parse("10.100.0.1/32");
     private static final IpPrefix TWO = IpPrefix.parse("10.100.0.2/32");
-    private static final DeviceState NOW =
-            new DeviceState(null, 0, 0, List.of(peer(ALPHA, ONE), peer(BETA, TWO)));
+    private static final InterfaceState NOW =
+            new InterfaceState(null, 0, 0, List.of(peer(ALPHA, ONE), peer(BETA, TWO)));
 
     private static PeerState peer(PublicKey key, IpPrefix allowed) {
         return new PeerState(key, PresharedKey.none(), null, null, 0, 0, 0, List.of(allowed));
@@ -52,7 +52,7 @@ class SingleRemovalsTest {
     }
 
     private static List<PeerConfig> replace(PeerConfig... changes) {
-        DeviceConfig change = DeviceConfig.unchanged().withPeers(List.of(changes));
+        InterfaceConfig change = InterfaceConfig.unchanged().withPeers(List.of(changes));
         return SingleRemovals.replace(change, NOW).peers();
     }
 }

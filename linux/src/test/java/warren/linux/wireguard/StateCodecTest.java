@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import warren.linux.netlink.PayloadReader;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
@@ -42,7 +42,7 @@ class StateCodecTest {
                         prefixes("10.100.0.3/32", "10.100.4.0/26", "fd00::3/128"));
         PeerState silent = peer(NINE, endpoint("2001:db8::7", 51900), 0, prefixes("10.100.0.4/32"));
         assertEquals(
-                new DeviceState(
+                new InterfaceState(
                         new PrivateKey(Captured.key(8)),
                         51820,
                         0x51,
@@ -60,7 +60,7 @@ class StateCodecTest {
                 IntStream.range(0, 200)
                         .mapToObj(i -> IpPrefix.parse("10.101." + i + ".0/24"))
                         .toList();
-        DeviceState state = Captured.decode(messages);
+        InterfaceState state = Captured.decode(messages);
         assertEquals(all, state.peer(NINE).orElseThrow().allowedIps().stream().sorted().toList());
         assertEquals(5, state.peer(NINE).orElseThrow().persistentKeepalive());
         assertEquals(

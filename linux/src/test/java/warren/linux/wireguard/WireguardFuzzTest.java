@@ -4,7 +4,7 @@ package warren.linux.wireguard;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import warren.linux.netlink.NetlinkMessage;
 import warren.linux.netlink.PayloadReader;
-import warren.net.DeviceConfig;
+import warren.net.InterfaceConfig;
 import warren.net.PeerConfig;
 import warren.net.PeerState;
 
@@ -21,7 +21,7 @@ class WireguardFuzzTest {
                 return;
             }
         }
-        DeviceConfig again = DeviceConfig.unchanged();
+        InterfaceConfig again = InterfaceConfig.unchanged();
         for (PeerState peer : codec.state().peers()) {
             PeerConfig config = PeerConfig.of(peer.publicKey()).withAllowedIps(peer.allowedIps());
             again =

@@ -4,8 +4,8 @@ package warren.tunnel.uapi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.KeyChange;
 
 /// Reads and changes a running userspace device, ours or `wireguard-go`, through its UAPI socket.
@@ -29,12 +29,12 @@ public final class UapiClient {
     ///
     /// @throws IOException if the device is missing, does not answer within [#TIMEOUT], refuses
     ///     ([UapiException]) or does not speak the protocol
-    public DeviceState get() throws IOException {
+    public InterfaceState get() throws IOException {
         return get(new ParsedPeers());
     }
 
     /// Like [#get()], but faster for a caller that polls and passes the same `previous` each time.
-    public DeviceState get(ParsedPeers previous) throws IOException {
+    public InterfaceState get(ParsedPeers previous) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             out.text("get=1\n\n");
             return exchange(out, "get " + socket, previous);
@@ -46,7 +46,7 @@ public final class UapiClient {
     /// refused.
     ///
     /// @throws IOException as [#get()]
-    public void set(DeviceConfig change) throws IOException {
+    public void set(InterfaceConfig change) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             UapiConfigWriter.write(change, out);
             exchange(out, "set " + socket, new ParsedPeers());
@@ -73,7 +73,7 @@ public final class UapiClient {
         }
     }
 
-    private DeviceState exchange(UapiOutput request, String operation, ParsedPeers previous)
+    private InterfaceState exchange(UapiOutput request, String operation, ParsedPeers previous)
             throws IOException {
         try (UapiConnection connection = UapiConnection.open(socket, TIMEOUT);
                 UapiInput answer = new UapiInput(connection.input())) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.tunnel.uapi;
 
-import warren.net.DeviceConfig;
+import warren.net.InterfaceConfig;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 
@@ -9,7 +9,7 @@ import warren.net.PeerConfig;
 final class UapiConfigWriter {
     private UapiConfigWriter() {}
 
-    static void write(DeviceConfig change, UapiOutput out) {
+    static void write(InterfaceConfig change, UapiOutput out) {
         out.text("set=1\n");
         if (change.privateKey() != null) {
             out.key32(UapiKey.PRIVATE_KEY, change.privateKey().toBytes());

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.Channels;
 import java.util.List;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 import warren.net.KeyChange;
 
 /// One connection to the UAPI socket: reads a request and answers it, until the client disconnects.
@@ -66,7 +66,7 @@ final class UapiSession {
 
     private boolean get() throws IOException {
         try (UapiOutput out = new UapiOutput()) {
-            DeviceState state = target.state();
+            InterfaceState state = target.state();
             UapiStateCodec.write(state, out);
             state.destroy();
             out.line(UapiKey.ERRNO, 0);

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
 import warren.net.PrivateKey;
@@ -19,7 +19,7 @@ final class UapiStateCodec {
     private UapiStateCodec() {}
 
     /// Writes the state's lines, without the closing `errno`.
-    static void write(DeviceState state, UapiOutput out) {
+    static void write(InterfaceState state, UapiOutput out) {
         if (state.privateKey() != null) {
             out.key32(UapiKey.PRIVATE_KEY, state.privateKey().toBytes());
         }
@@ -58,7 +58,7 @@ final class UapiStateCodec {
     /// @param previous the peers of the previous response, which this call updates
     /// @throws UapiException if the device answered with an error
     /// @throws IOException if the response is truncated or invalid
-    static DeviceState read(UapiInput in, String operation, ParsedPeers previous)
+    static InterfaceState read(UapiInput in, String operation, ParsedPeers previous)
             throws IOException {
         Reader reader = new Reader(previous);
         while (true) {
@@ -116,7 +116,7 @@ final class UapiStateCodec {
             return peer == null ? deviceLine(key, in) : peer.line(key, in);
         }
 
-        DeviceState finish(String operation) throws IOException {
+        InterfaceState finish(String operation) throws IOException {
             if (errno < 0) {
                 throw new IOException("UAPI " + operation + ": the answer has no errno");
             }
@@ -128,7 +128,7 @@ final class UapiStateCodec {
                 throw new IOException("UAPI " + operation + ": the answer has a peer twice");
             }
             previous.retain(peers);
-            return new DeviceState(privateKey, listenPort, fwmark, peers);
+            return new InterfaceState(privateKey, listenPort, fwmark, peers);
         }
 
         private boolean startPeer(UapiInput in) {

@@ -4,13 +4,13 @@ package warren.tunnel.uapi;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 import warren.net.KeyChange;
 
 /// A device behind a UAPI socket. Implementations are thread-safe.
 public interface UapiTarget {
     /// A copy of the device's state, whose keys the caller destroys.
-    DeviceState state();
+    InterfaceState state();
 
     /// Applies the lines of one request in order. The caller wipes the keys in them.
     ///

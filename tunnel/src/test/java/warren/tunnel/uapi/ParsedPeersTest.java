@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
@@ -58,7 +58,7 @@ final class ParsedPeersTest {
 
     private List<PeerState> poll(List<PeerState> peers) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
-            UapiStateCodec.write(new DeviceState(null, 1, 0, peers), out);
+            UapiStateCodec.write(new InterfaceState(null, 1, 0, peers), out);
             out.text("errno=0\n\n");
             var stream = new ByteArrayInputStream(out.bytes().array(), 0, out.bytes().limit());
             return UapiStateCodec.read(new UapiInput(stream), "get test", previous).peers();

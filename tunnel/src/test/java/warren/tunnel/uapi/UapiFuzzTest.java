@@ -8,7 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import warren.net.DeviceState;
+import warren.net.InterfaceState;
 
 /// Whatever arrives on the socket, or comes back from it, leads to an answer and never to an
 /// unexpected exception.
@@ -30,7 +30,7 @@ class UapiFuzzTest {
 
     @FuzzTest
     void anyAnswerIsAStateOrAnIoException(byte[] stream) {
-        DeviceState state = read(stream);
+        InterfaceState state = read(stream);
         if (state == null) {
             return;
         }
@@ -48,8 +48,8 @@ class UapiFuzzTest {
     }
 
     /// Also checks that remembering another response, or the same one, changes no result.
-    private static DeviceState read(byte[] stream) {
-        DeviceState state = read(stream, new ParsedPeers());
+    private static InterfaceState read(byte[] stream) {
+        InterfaceState state = read(stream, new ParsedPeers());
         ParsedPeers previous = new ParsedPeers();
         var _ = read(Arrays.copyOfRange(stream, stream.length / 2, stream.length), previous);
         assertEquals(state, read(stream, previous));
@@ -57,7 +57,7 @@ class UapiFuzzTest {
         return state;
     }
 
-    private static DeviceState read(byte[] stream, ParsedPeers previous) {
+    private static InterfaceState read(byte[] stream, ParsedPeers previous) {
         try (UapiInput input = new UapiInput(new ByteArrayInputStream(stream))) {
             return UapiStateCodec.read(input, "get fuzz", previous);
         } catch (IOException _) { // the exception that a client throws for an invalid response

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import warren.linux.errno.Errno;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
 import warren.net.Endpoint;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
@@ -33,7 +33,7 @@ class UapiRoundTripTest {
         long seed = Long.getLong("warren.seed", 1);
         Random random = new Random(seed);
         for (int i = 0; i < 200; i++) {
-            DeviceState state = state(random);
+            InterfaceState state = state(random);
             assertEquals(state, reread(state), "seed " + seed + " round " + i);
         }
     }
@@ -47,8 +47,8 @@ class UapiRoundTripTest {
         IpPrefix ula = IpPrefix.parse("fd00::1/128");
         PrivateKey key = PrivateKey.ofHex("c3".repeat(32));
         PresharedKey psk = PresharedKey.ofHex("d4".repeat(32));
-        DeviceConfig change =
-                DeviceConfig.unchanged()
+        InterfaceConfig change =
+                InterfaceConfig.unchanged()
                         .withPrivateKey(key)
                         .withListenPort(0)
                         .withFwmark(51820)
@@ -88,13 +88,13 @@ class UapiRoundTripTest {
 
     @Test
     void anUnchangedDeviceIsAnEmptyRequest() throws IOException {
-        assertEquals(List.of(), roundTrip(DeviceConfig.unchanged()));
+        assertEquals(List.of(), roundTrip(InterfaceConfig.unchanged()));
     }
 
     @Test
     void responseOfANewerDeviceIsReadable() throws IOException {
-        DeviceState state = read("listen_port=7\nnovelty=1\nerrno=0\n\n");
-        assertEquals(new DeviceState(null, 7, 0, List.of()), state);
+        InterfaceState state = read("listen_port=7\nnovelty=1\nerrno=0\n\n");
+        assertEquals(new InterfaceState(null, 7, 0, List.of()), state);
     }
 
     @Test
@@ -131,7 +131,7 @@ class UapiRoundTripTest {
         }
     }
 
-    private static DeviceState reread(DeviceState state) throws IOException {
+    private static InterfaceState reread(InterfaceState state) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             UapiStateCodec.write(state, out);
             out.line(UapiKey.ERRNO, 0);
@@ -140,7 +140,7 @@ class UapiRoundTripTest {
         }
     }
 
-    private static List<UapiLine> roundTrip(DeviceConfig change) throws IOException {
+    private static List<UapiLine> roundTrip(InterfaceConfig change) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             UapiConfigWriter.write(change, out);
             byte[] bytes = new byte[out.bytes().remaining()];
@@ -152,19 +152,19 @@ class UapiRoundTripTest {
         }
     }
 
-    private static DeviceState read(String answer) throws IOException {
+    private static InterfaceState read(String answer) throws IOException {
         var in = new ByteArrayInputStream(answer.getBytes(StandardCharsets.ISO_8859_1));
         try (UapiInput input = new UapiInput(in)) {
             return UapiStateCodec.read(input, "get test", new ParsedPeers());
         }
     }
 
-    private static DeviceState state(Random random) {
+    private static InterfaceState state(Random random) {
         List<PeerState> peers = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {
             peers.add(peer(random));
         }
-        return new DeviceState(
+        return new InterfaceState(
                 random.nextBoolean() ? new PrivateKey(bytes(random, 32)) : null,
                 random.nextInt(65536),
                 random.nextInt(),

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import warren.linux.errno.Errno;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 
 @Timeout(180)
 class UapiServerTest {
@@ -61,13 +61,13 @@ class UapiServerTest {
 
     @Test
     void aClientGetsTheState() throws IOException {
-        target.state = new DeviceState(null, 51820, 7, List.of());
+        target.state = new InterfaceState(null, 51820, 7, List.of());
         assertEquals(target.state, client.get());
     }
 
     @Test
     void aClientsChangeArrives() throws IOException {
-        client.set(DeviceConfig.unchanged().withListenPort(4));
+        client.set(InterfaceConfig.unchanged().withListenPort(4));
         assertEquals(List.of(new UapiLine.SetListenPort(4)), target.applied);
     }
 
@@ -77,7 +77,7 @@ class UapiServerTest {
         UapiException refused =
                 assertThrows(
                         UapiException.class,
-                        () -> client.set(DeviceConfig.unchanged().withListenPort(4)));
+                        () -> client.set(InterfaceConfig.unchanged().withListenPort(4)));
         assertEquals(Errno.EADDRINUSE, refused.errno());
     }
 
@@ -109,7 +109,7 @@ class UapiServerTest {
     void aClientThatStallsDoesNotBlockOthers() throws IOException {
         try (SocketChannel stalled = connect()) {
             stalled.write(ascii("set=1\nfwmark=1\n"));
-            client.set(DeviceConfig.unchanged().withFwmark(2));
+            client.set(InterfaceConfig.unchanged().withFwmark(2));
             assertEquals(List.of(new UapiLine.SetFwmark(2)), target.applied);
         }
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.config.AgentConfig;
 import warren.agent.feature.NodeCore;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.map.EndpointInput;
 import warren.agent.map.NetworkMap;
 import warren.agent.peer.PublicAddresses;
@@ -79,7 +79,7 @@ record GatewayEndpoint(HostPort address, List<String> warnings) {
         }
         return switch (port) {
             case RelayOptions.PORT -> "relaying";
-            case VxlanDevice.PORT -> "VXLAN";
+            case VxlanInterface.PORT -> "VXLAN";
             default -> null;
         };
     }

@@ -25,13 +25,13 @@ import warren.agent.kernel.Snapshot;
 import warren.agent.map.LiveMap;
 import warren.agent.map.LocalState;
 import warren.agent.port.PortTable;
-import warren.agent.tunnel.DeviceWriter;
+import warren.agent.tunnel.InterfaceWriter;
 import warren.agent.tunnel.Tunnel;
 import warren.agent.tunnel.TunnelLink;
 import warren.control.api.Diagnosis;
 import warren.linux.route.Link;
-import warren.net.DeviceConfig;
-import warren.net.DeviceState;
+import warren.net.InterfaceConfig;
+import warren.net.InterfaceState;
 import warren.net.PeerState;
 
 /// Keeps the map's devices current, and runs their WireGuard interface while the node has devices.
@@ -158,7 +158,7 @@ public final class GatewayStep {
     /// True, for example, after the settings `port` and `device-port` were swapped.
     private boolean holdsTunnelPort() {
         try {
-            DeviceState state = tunnel.state();
+            InterfaceState state = tunnel.state();
             state.destroy();
             return state.listenPort() == tunnelPort;
         } catch (IOException _) {
@@ -173,18 +173,18 @@ public final class GatewayStep {
     }
 
     private void configure() throws IOException {
-        DeviceState state = tunnel.state();
+        InterfaceState state = tunnel.state();
         try {
             recordSessions(state.peers());
             List<Device> admitted = map.get().local().admittedDevices();
-            DeviceConfig change =
-                    DeviceConfig.unchanged()
+            InterfaceConfig change =
+                    InterfaceConfig.unchanged()
                             .withListenPort(port)
                             .withPeers(peers.changes(admitted, state.peers(), host.nanoTime()));
             if (!Objects.equals(devices.key(), state.privateKey())) {
                 change = change.withPrivateKey(devices.key());
             }
-            DeviceWriter.apply(tunnel, change);
+            InterfaceWriter.apply(tunnel, change);
         } finally {
             state.destroy();
         }
@@ -203,7 +203,7 @@ public final class GatewayStep {
             return;
         }
         try {
-            DeviceState state = tunnel.state();
+            InterfaceState state = tunnel.state();
             recordSessions(state.peers());
             state.destroy();
         } catch (IOException e) { // the next pass repairs or reports the failure

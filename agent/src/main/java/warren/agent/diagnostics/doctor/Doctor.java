@@ -19,8 +19,8 @@ import warren.agent.diagnostics.status.HealthAssessor;
 import warren.agent.diagnostics.status.HealthReport;
 import warren.agent.diagnostics.status.PathFaults;
 import warren.agent.diagnostics.status.RestrictedNetworks;
-import warren.agent.diagnostics.why.PathEndInspector;
-import warren.agent.diagnostics.why.PathProblems;
+import warren.agent.diagnostics.why.ConnectionProblems;
+import warren.agent.diagnostics.why.EndInspector;
 import warren.agent.feature.NodeCore;
 import warren.agent.map.NetworkMap;
 import warren.agent.names.Names;
@@ -186,7 +186,7 @@ public record Doctor(
             return CheckResult.inconclusive(
                     "UDP", reason + ", so traffic uses WebSocket, which is slower");
         }
-        String nat = PathEndInspector.nat(now.paths());
+        String nat = EndInspector.nat(now.paths());
         if (nat == null) {
             return client.connected().isEmpty()
                     ? CheckResult.inconclusive("NAT", "no other node to test with")
@@ -220,7 +220,7 @@ public record Doctor(
         List<CheckResult> results = new ArrayList<>();
         for (var response : client.requestAll(near, echo, DiagnosticClient.REQUEST_TIMEOUT)) {
             String name = response.sender().record().name();
-            Diagnosis blocked = PathProblems.vxlanBlocked(now.own().name(), name);
+            Diagnosis blocked = ConnectionProblems.vxlanBlocked(now.own().name(), name);
             Diagnosis problem = isReached(response) ? null : blocked;
             results.add(CheckResult.of("UDP 4789", "VXLAN reaches " + name, problem));
         }

@@ -10,8 +10,8 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.firewall.RulesetProblems;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
+import warren.control.CheckLine;
 import warren.control.DoctorResult;
-import warren.control.Step;
 import warren.control.api.Diagnosis;
 
 /// Collects the output of `warren doctor`.
@@ -54,12 +54,12 @@ public final class DoctorReport {
     }
 
     public DoctorResult finish(String healthy) {
-        List<Step> steps = CheckResult.steps(node, results);
-        List<Step> bad = steps.stream().filter(Step::isBad).toList();
+        List<CheckLine> steps = CheckResult.steps(node, results);
+        List<CheckLine> bad = steps.stream().filter(CheckLine::isBad).toList();
         if (bad.isEmpty()) {
             return new DoctorResult(true, healthy, steps, findings);
         }
-        Step first = bad.getFirst();
+        CheckLine first = bad.getFirst();
         String checks = bad.size() == 1 ? "1 check" : bad.size() + " checks";
         String verdict = "%s failed. %s: %s".formatted(checks, first.about(), first.text());
         return new DoctorResult(false, verdict, steps, findings);

@@ -17,7 +17,7 @@ import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
-import warren.control.Step;
+import warren.control.CheckLine;
 import warren.control.api.Diagnosis;
 import warren.control.text.NameList;
 import warren.net.IpAddress;
@@ -98,7 +98,7 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
     ///     network
     static List<CheckResult> interpret(
             String self, List<CheckResult> attempts, boolean restricted) {
-        boolean open = attempts.stream().anyMatch(it -> it.state() == Step.State.GOOD);
+        boolean open = attempts.stream().anyMatch(it -> it.state() == CheckLine.State.GOOD);
         if (!open && !restricted) {
             return attempts;
         }

@@ -14,7 +14,7 @@ import warren.agent.feature.NodeCore;
 import warren.agent.feature.Registry;
 import warren.agent.host.Loop;
 import warren.agent.kernel.ByteCounts;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.metrics.Metric;
 import warren.agent.metrics.Scrape;
 import warren.cluster.node.NodeId;
@@ -123,7 +123,7 @@ public record NodeMetrics(
 
     private void addTraffic(Scrape scrape, List<PeerSummary> peers) throws IOException {
         Map<String, ByteCounts> byPath = new HashMap<>(traffic.update(peers));
-        ByteCounts vxlan = traffic.updateVxlan(core.host().linkBytes(VxlanDevice.NAME));
+        ByteCounts vxlan = traffic.updateVxlan(core.host().linkBytes(VxlanInterface.NAME));
         byPath.put("vxlan", vxlan.plus(fastPathBytes.run()));
         byPath.forEach(
                 (path, bytes) -> {

@@ -17,10 +17,10 @@ import warren.control.Message;
 import warren.control.PathSide;
 import warren.control.PingReport;
 import warren.control.api.CancelledInvitation;
+import warren.control.api.CheckResponse;
 import warren.control.api.Placement;
 import warren.control.api.PortReport;
 import warren.control.api.Route;
-import warren.control.api.StepResult;
 import warren.net.IpAddress;
 
 /// A diagnostic request to another agent, whose response is an `R`. No request changes any state.
@@ -83,10 +83,10 @@ public sealed interface Request<R> {
     }
 
     /// Asks the receiver to connect to the join port of a node.
-    record Knock(NodeId node, boolean mayBeBehindNat) implements Request<StepResult> {
+    record Knock(NodeId node, boolean mayBeBehindNat) implements Request<CheckResponse> {
         @Override
-        public Encoded<StepResult> encode() {
-            return encoded(Ask.KNOCK, node, mayBeBehindNat ? null : NO_NAT, StepResult.class);
+        public Encoded<CheckResponse> encode() {
+            return encoded(Ask.KNOCK, node, mayBeBehindNat ? null : NO_NAT, CheckResponse.class);
         }
     }
 

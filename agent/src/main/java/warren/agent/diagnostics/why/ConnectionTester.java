@@ -114,7 +114,10 @@ record ConnectionTester(
             return host.inside(
                             sender,
                             () -> Optional.ofNullable(host.sendNewFlow(connection.address())))
-                    .map(error -> PathProblems.blockedAtSource(connection, error, sender.netns()))
+                    .map(
+                            error ->
+                                    ConnectionProblems.blockedAtSource(
+                                            connection, error, sender.netns()))
                     .orElse(null);
         } catch (IOException _) {
             return null; // the source has just stopped

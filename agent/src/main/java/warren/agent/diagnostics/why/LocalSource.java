@@ -24,7 +24,7 @@ import warren.net.limit.TokenBucket;
 /// Thread-safe.
 final class LocalSource {
     private final ConnectionResolver resolver;
-    private final PathTester tester;
+    private final Observer tester;
     private final Names names;
 
     /// The connections that this node tries for its own commands, and those for all other members.
@@ -33,7 +33,7 @@ final class LocalSource {
 
     private final TokenBucket remoteLimit = newLimit();
 
-    LocalSource(ConnectionResolver resolver, PathTester tester) {
+    LocalSource(ConnectionResolver resolver, Observer tester) {
         this.resolver = resolver;
         this.tester = tester;
         this.names = resolver.names();
@@ -46,7 +46,7 @@ final class LocalSource {
     /// @param forMember whether another node has asked
     WhyReport test(Target source, Service service, boolean forMember) throws IOException {
         if (!tester.exists(source)) {
-            return WhyReport.failure(PathProblems.missing(source));
+            return WhyReport.failure(ConnectionProblems.missing(source));
         }
         Destinations found = resolver.resolve(source, service).limited(service.name());
         List<WhyReport> parts = new ArrayList<>(List.of(WhyReport.notes(found.notes())));
@@ -98,7 +98,7 @@ final class LocalSource {
     }
 
     WhyReport decide(Observation seen) {
-        return new PathVerdict(seen).report(tester.map().get().own().name());
+        return new Verdict(seen).report(tester.map().get().own().name());
     }
 
     /// A paused container accepts connections, so only an inspection shows that transfers hang.
@@ -126,7 +126,7 @@ final class LocalSource {
             Target source, Container client, String name, @Nullable String stable) {
         List<IpAddress> servers = resolver.filesOf(source).servers();
         if (!servers.isEmpty() && servers.stream().noneMatch(this::mayAskWarren)) {
-            return PathProblems.otherResolver(source, servers.getFirst());
+            return ConnectionProblems.otherResolver(source, servers.getFirst());
         }
         String failure = names.queryFailure(client, name, DnsQuery.A);
         if (failure != null) { // the C library repeats a query too
@@ -139,8 +139,8 @@ final class LocalSource {
         return stable != null
                         && names.queryFailure(client, stable + "." + Names.DOMAIN, DnsQuery.A)
                                 == null
-                ? PathProblems.noStableAddress(source, stable)
-                : PathProblems.unresolved(source, name, failure);
+                ? ConnectionProblems.noStableAddress(source, stable)
+                : ConnectionProblems.unresolved(source, name, failure);
     }
 
     /// Docker's resolver is on localhost. A server in another container may forward to Warren.

@@ -17,7 +17,7 @@ public record Observation(
         Connection connection,
         Reply reply,
         PortChecks.State port,
-        PathInspection path,
+        Inspection path,
         boolean pings,
         @Nullable Diagnosis stall,
         @Nullable PathInfo route,
@@ -25,12 +25,12 @@ public record Observation(
         @Nullable Diagnosis slow) {
     /// For a source on another node that cannot try its connections.
     public static Observation untried(
-            Connection connection, String reason, PortChecks.State port, PathInspection path) {
+            Connection connection, String reason, PortChecks.State port, Inspection path) {
         return new Observation(
                 connection,
                 Reply.notTried(reason),
                 port,
-                port.forbids(connection) ? PathInspection.WORKING : path,
+                port.forbids(connection) ? Inspection.WORKING : path,
                 false,
                 null,
                 null,

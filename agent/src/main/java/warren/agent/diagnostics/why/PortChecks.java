@@ -7,7 +7,7 @@ import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.problem.CheckResult;
 import warren.cluster.node.Member;
-import warren.control.Step;
+import warren.control.CheckLine;
 import warren.control.api.Diagnosis;
 import warren.control.api.PortReport;
 import warren.net.IpAddress;
@@ -41,7 +41,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                     true,
                     null,
                     null,
-                    reply.is(Reply.Kind.REFUSED) ? PathProblems.refused(connection) : null,
+                    reply.is(Reply.Kind.REFUSED) ? ConnectionProblems.refused(connection) : null,
                     null,
                     null);
         }
@@ -58,7 +58,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
 
         /// Whether there is a rule that is known to admit the connection.
         boolean admits() {
-            return rule != null && rule.state() == Step.State.GOOD;
+            return rule != null && rule.state() == CheckLine.State.GOOD;
         }
     }
 
@@ -83,7 +83,9 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
                     null,
                     null,
                     null,
-                    hasRule ? PathProblems.ruleUnknown(to) : PathProblems.uninspected(to));
+                    hasRule
+                            ? ConnectionProblems.ruleUnknown(to)
+                            : ConnectionProblems.uninspected(to));
         }
         CheckResult rule = CheckResult.of(detail.rule().step(), detail.rule().diagnosis());
         Integer port = detail.admittedPort();

@@ -174,8 +174,9 @@ public record PortInspector(
         return CheckResult.failed(
                 ABOUT,
                 listed
-                        ? PathProblems.unconfirmed(name, rule, who, ports, map.get().own().name())
-                        : PathProblems.denied(
+                        ? ConnectionProblems.unconfirmed(
+                                name, rule, who, ports, map.get().own().name())
+                        : ConnectionProblems.denied(
                                 name,
                                 rule,
                                 who,

@@ -64,7 +64,7 @@ record RemoteSource(LocalSource local, ConnectionResolver resolver, PortChecks p
     }
 
     /// For a source whose node does not answer. Rules and ports are checked from here.
-    private WhyReport predictAll(Target source, Service service, String reason, PathInspection path)
+    private WhyReport predictAll(Target source, Service service, String reason, Inspection path)
             throws IOException {
         Destinations found = resolver.resolve(source, service).limited(service.name());
         List<WhyReport> parts = new ArrayList<>(List.of(WhyReport.notes(found.notes())));

@@ -17,7 +17,7 @@ import warren.paths.TunnelMtu;
 /// Thread-safe; blocks until the replies or a timeout.
 ///
 /// @param reply the result of the attempt to connect
-record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathInspection path) {
+record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, Inspection path) {
     /// The length of the IPv6 and UDP headers.
     private static final int HEADERS = 48;
 
@@ -88,7 +88,7 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathIns
         }
         // The first burst may have met a short outage, or replies that were only late.
         PingBurst again = tester.burst(timeout.plus(DiagnosticClient.PING_TIMEOUT));
-        return again.showsLoss() ? PathProblems.losesPings(connection, again) : null;
+        return again.showsLoss() ? ConnectionProblems.losesPings(connection, again) : null;
     }
 
     /// Tests large packets between the nodes, because the destination has answered no large ping.
@@ -104,8 +104,8 @@ record TransferTester(LiveMap map, ConnectionTester tester, Reply reply, PathIns
         }
         String name = peer.record().name();
         return exceedsPathMtu
-                ? PathProblems.tooNarrowForIpv6(name)
-                : PathProblems.blackHole(name, size, path.unasked() == null);
+                ? ConnectionProblems.tooNarrowForIpv6(name)
+                : ConnectionProblems.blackHole(name, size, path.unasked() == null);
     }
 
     private boolean passes(Member peer, int size) {

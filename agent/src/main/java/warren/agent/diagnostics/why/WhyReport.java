@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import warren.agent.problem.CheckResult;
 import warren.agent.problem.ProblemCode;
-import warren.control.Step;
+import warren.control.CheckLine;
 import warren.control.WhyResult;
 import warren.control.api.Attempt;
 import warren.control.api.Diagnosis;
@@ -26,7 +26,7 @@ record WhyReport(
         List<Diagnosis> causes,
         List<Diagnosis> others,
         List<Diagnosis> unrelated,
-        List<Step> steps) {
+        List<CheckLine> steps) {
     /// Keeps a response within one datagram. Each failed replica still has its own attempt.
     private static final int MAX_PROBLEMS = 12;
 
@@ -191,8 +191,8 @@ record WhyReport(
     }
 
     /// Takes this failed test of a node as the state of every path whose source is on that node.
-    PathInspection asSilentSource() {
-        return new PathInspection(
+    Inspection asSilentSource() {
+        return new Inspection(
                 null,
                 true,
                 causes.getFirst(),

@@ -26,7 +26,7 @@ import warren.agent.kernel.ByteCounts;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.NodeNetwork;
 import warren.agent.kernel.Snapshot;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.map.NetworkMap;
 import warren.agent.setting.Settings.FastPathMode;
 import warren.cluster.node.ClusterDescriptor;
@@ -249,7 +249,7 @@ public final class FastPathStep implements Feature {
         if (now == null) {
             FastPath fastPath =
                     host.loadFastPath(
-                            VxlanDevice.vni(NodeAddress.nodes(cluster.id())),
+                            VxlanInterface.vni(NodeAddress.nodes(cluster.id())),
                             NodeAddress.containers(cluster.id()));
             now = new Loaded(fastPath, new FastPathSurvey(fastPath, kernel));
             loaded = now;

@@ -20,7 +20,7 @@ import warren.agent.fastpath.Filters;
 import warren.agent.kernel.HostNetwork;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.map.NetworkMap;
 import warren.agent.map.SharedSubnets;
 import warren.cluster.node.Member;
@@ -118,13 +118,13 @@ final class FastPathSurvey {
 
     private Map<NodeId, Destination.Lan> lans(NetworkMap map, Snapshot snapshot, Filters filters)
             throws IOException {
-        Link device = snapshot.link(VxlanDevice.NAME);
+        Link device = snapshot.link(VxlanInterface.NAME);
         if (device == null) {
             return Map.of();
         }
         String nodeObstacle = vxlanObstacle(device, filters);
         HostNetwork underlay = new HostNetwork(snapshot);
-        MacAddress own = VxlanDevice.mac(NodeAddress.of(map.cluster().id(), map.own().id()));
+        MacAddress own = VxlanInterface.mac(NodeAddress.of(map.cluster().id(), map.own().id()));
         Map<NodeId, Destination.Lan> lans = new HashMap<>();
         for (Member peer : map.peers()) {
             IpAddress remote = map.vxlanSender(peer.record());
@@ -153,7 +153,7 @@ final class FastPathSurvey {
                             requireNonNull(route.source()),
                             remote,
                             own,
-                            VxlanDevice.mac(peer.address()));
+                            VxlanInterface.mac(peer.address()));
             lans.put(peer.id(), lan);
         }
         return lans;
@@ -165,7 +165,7 @@ final class FastPathSurvey {
             return "VXLAN needs Linux 5.13";
         }
         return filters.isForeign(device.index())
-                ? "another program has a qdisc or tc filter on " + VxlanDevice.NAME
+                ? "another program has a qdisc or tc filter on " + VxlanInterface.NAME
                 : null;
     }
 

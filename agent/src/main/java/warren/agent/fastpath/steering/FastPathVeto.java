@@ -14,7 +14,7 @@ import warren.agent.firewall.PacketFilter;
 import warren.agent.firewall.VxlanLink;
 import warren.agent.kernel.Kernel;
 import warren.agent.kernel.Snapshot;
-import warren.agent.kernel.VxlanDevice;
+import warren.agent.kernel.VxlanInterface;
 import warren.agent.setting.Settings.FastPathMode;
 import warren.control.text.NameList;
 import warren.linux.route.AssignedAddress;
@@ -49,7 +49,7 @@ final class FastPathVeto {
             return;
         }
         vxlanLinks =
-                snapshot.link(VxlanDevice.NAME) == null ? List.of() : linksIn(trusted, snapshot);
+                snapshot.link(VxlanInterface.NAME) == null ? List.of() : linksIn(trusted, snapshot);
         try {
             routing = RoutingVeto.find(overlay, kernel.rules(), snapshot.routes());
         } catch (IOException e) {

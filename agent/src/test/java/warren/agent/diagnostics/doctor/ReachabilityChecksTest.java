@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.problem.CheckResult;
-import warren.control.Step;
+import warren.control.CheckLine;
 import warren.net.WebSocketUrl;
 import warren.websocket.DialException;
 import warren.websocket.DialException.Kind;
@@ -24,7 +24,7 @@ final class ReachabilityChecksTest {
         "BAD, true, UNKNOWN"
     })
     void aFailureAtTheJoinPortCountsOnlyWithoutAnotherExplanation(
-            Step.State other, boolean restricted, Step.State expected) {
+            CheckLine.State other, boolean restricted, CheckLine.State expected) {
         List<CheckResult> attempts =
                 List.of(
                         CheckResult.symptom("TCP", "open that port").on("d"),
@@ -42,13 +42,13 @@ final class ReachabilityChecksTest {
         "PROXY_SCHEME, UNKNOWN, NTLM"
     })
     void aFailureAtTheOwnUrlCountsOnlyIfOthersWouldSeeIt(
-            Kind kind, Step.State expected, String remedy) {
+            Kind kind, CheckLine.State expected, String remedy) {
         CheckResult result =
                 EntryPointCheck.failed(
                         WebSocketUrl.parse("wss://a.example"),
                         new DialException(kind, "failed"),
                         Duration.ZERO);
-        Step step = CheckResult.steps("a", List.of(result)).getFirst();
+        CheckLine step = CheckResult.steps("a", List.of(result)).getFirst();
         assertEquals(expected, step.state());
         assertTrue(step.text().contains(remedy), step.text());
     }

@@ -23,12 +23,12 @@ class WhyReportTest {
     private static WhyReport source(String note, int millis) {
         var reply = new Reply(Reply.Kind.ANSWERED, "answered", Duration.ofMillis(millis));
         var verdict =
-                new PathVerdict(
+                new Verdict(
                         new Observation(
-                                PathVerdictTest.connection(null),
+                                VerdictTest.connection(null),
                                 reply,
                                 PortChecks.State.unchecked(false),
-                                PathInspection.WORKING,
+                                Inspection.WORKING,
                                 false,
                                 null,
                                 null,

@@ -56,26 +56,27 @@ public final class WhySamples {
         Ports port = Ports.parse(":5432/tcp");
         var connection = new Connection(web, db, address, null, port, "back", null);
         var silent =
-                new PathEndFacts.ContainerState(
+                new EndFacts.ContainerState(
                         "db", "10.100.0.3", "/run/netns/db", true, false, null, Readiness.READY);
         return List.of(
                 isolated(web, "front", db, List.of("back"), Set.of()),
                 isolated(web, "front", db, List.of("back"), Set.of("back")),
                 isolated(web, "front", db, List.of("back", "front"), Set.of()),
                 isolated(node, "warren", db, List.of("back"), Set.of()),
-                PathProblems.denied("db", AccessRule.parse("backup"), "web", port, "web"),
-                PathProblems.denied("db", AccessRule.parse("any"), "node host-a", port, null),
-                PathProblems.denied("db", AccessRule.parse("none"), "web", port, "web"),
-                PathProblems.unconfirmed("db", AccessRule.parse("web"), "web", port, "host-b"),
+                ConnectionProblems.denied("db", AccessRule.parse("backup"), "web", port, "web"),
+                ConnectionProblems.denied("db", AccessRule.parse("any"), "node host-a", port, null),
+                ConnectionProblems.denied("db", AccessRule.parse("none"), "web", port, "web"),
+                ConnectionProblems.unconfirmed(
+                        "db", AccessRule.parse("web"), "web", port, "host-b"),
                 HostPortProblems.closedToContainers("host-b", port).on("host-b"),
                 HostPortProblems.closedToNodes(
                                 "host-b", IpAddress.parse("fd11:0:7::2"), port, false)
                         .on("host-b"),
-                PathProblems.refused(connection),
-                PathProblems.refusedBehindHost(connection),
-                PathProblems.portBlocked(connection, "0.0.0.0", Reply.Kind.TIMED_OUT),
-                PathProblems.portBlocked(connection, "::", Reply.Kind.REFUSED),
-                PathProblems.portBlocked(
+                ConnectionProblems.refused(connection),
+                ConnectionProblems.refusedBehindHost(connection),
+                ConnectionProblems.portBlocked(connection, "0.0.0.0", Reply.Kind.TIMED_OUT),
+                ConnectionProblems.portBlocked(connection, "::", Reply.Kind.REFUSED),
+                ConnectionProblems.portBlocked(
                         new Connection(
                                 web,
                                 node.at(address),
@@ -86,23 +87,23 @@ public final class WhySamples {
                                 null),
                         "0.0.0.0",
                         Reply.Kind.TIMED_OUT),
-                PathProblems.blockedAtSource(
+                ConnectionProblems.blockedAtSource(
                         connection, "Operation not permitted", Path.of("/run/netns/web")),
-                PathProblems.blackHole("host-b", 1420, true),
-                PathProblems.losesPings(connection, new PingBurst(6, false)),
-                PathProblems.tooNarrowForIpv6("host-b"),
-                PathProblems.missing(db),
-                PathProblems.vxlanBlocked(connection),
-                PathProblems.ruleUnknown(db),
-                PathProblems.gatewayUnanswered(connection, true),
-                PathProblems.gatewayUnanswered(connection, false),
-                PathProblems.unexplained(connection),
-                PathProblems.unresolved(web, "db", "port unreachable"),
-                PathProblems.noStableAddress(web, "db"),
-                PathProblems.stableAddressBlocked(web, IpAddress.parse("247.1.2.3")),
-                PathProblems.otherResolver(web, IpAddress.parse("192.0.2.53")),
-                PathProblems.hostResolver("proxy", "db"),
-                PathProblems.evicted("host-b"),
+                ConnectionProblems.blackHole("host-b", 1420, true),
+                ConnectionProblems.losesPings(connection, new PingBurst(6, false)),
+                ConnectionProblems.tooNarrowForIpv6("host-b"),
+                ConnectionProblems.missing(db),
+                ConnectionProblems.vxlanBlocked(connection),
+                ConnectionProblems.ruleUnknown(db),
+                ConnectionProblems.gatewayUnanswered(connection, true),
+                ConnectionProblems.gatewayUnanswered(connection, false),
+                ConnectionProblems.unexplained(connection),
+                ConnectionProblems.unresolved(web, "db", "port unreachable"),
+                ConnectionProblems.noStableAddress(web, "db"),
+                ConnectionProblems.stableAddressBlocked(web, IpAddress.parse("247.1.2.3")),
+                ConnectionProblems.otherResolver(web, IpAddress.parse("192.0.2.53")),
+                ConnectionProblems.hostResolver("proxy", "db"),
+                ConnectionProblems.evicted("host-b"),
                 ListenersTest.of("10.100.0.3", "0.0.0.0", 5433).closed(),
                 ListenersTest.of("10.100.0.3", "127.0.0.1", 5432).closed(),
                 ListenersTest.of("10.100.0.3", "127.0.0.1%lo", 5432).closed(),

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import warren.cluster.gossip.Gossip;
+import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinResponder;
-import warren.cluster.join.JoinStep;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
@@ -81,10 +81,10 @@ final class JoinExchanges {
                                 member.identity,
                                 new Membership(member.gossip()),
                                 fleet.random)) {
-            Function<byte[], List<JoinStep>> onBytes =
+            Function<byte[], List<JoinAction>> onBytes =
                     bytes -> {
-                        List<JoinStep> steps = new ArrayList<>(responder.onBytes(bytes));
-                        if (!steps.isEmpty() && steps.getLast() instanceof JoinStep.Install it) {
+                        List<JoinAction> steps = new ArrayList<>(responder.onBytes(bytes));
+                        if (!steps.isEmpty() && steps.getLast() instanceof JoinAction.Install it) {
                             admit(member, it.newcomer(), it.tag());
                             member.reconcile();
                             responder.installed().forEachRemaining(steps::add);
@@ -154,25 +154,25 @@ final class JoinExchanges {
     /// Sends and receives until the exchange ends. Both functions run on the loop.
     private void exchange(
             Socket socket,
-            List<JoinStep> first,
-            Function<byte[], List<JoinStep>> onBytes,
-            Consumer<JoinStep.Joined> onJoined)
+            List<JoinAction> first,
+            Function<byte[], List<JoinAction>> onBytes,
+            Consumer<JoinAction.Joined> onJoined)
             throws IOException {
         socket.setSoTimeout(TIMEOUT_MILLIS);
         byte[] chunk = new byte[16 << 10];
-        List<JoinStep> steps = first;
+        List<JoinAction> steps = first;
         while (true) {
-            for (JoinStep step : steps) {
+            for (JoinAction step : steps) {
                 switch (step) {
-                    case JoinStep.Send(byte[] bytes) -> socket.getOutputStream().write(bytes);
-                    case JoinStep.Install _ -> {
+                    case JoinAction.Send(byte[] bytes) -> socket.getOutputStream().write(bytes);
+                    case JoinAction.Install _ -> {
                         // done on the loop
                     }
-                    case JoinStep.Joined joined -> {
+                    case JoinAction.Joined joined -> {
                         fleet.loop.post(() -> onJoined.accept(joined));
                         return;
                     }
-                    case JoinStep.Done _, JoinStep.Failed _ -> {
+                    case JoinAction.Done _, JoinAction.Failed _ -> {
                         return;
                     }
                 }
@@ -191,10 +191,11 @@ final class JoinExchanges {
         }
         admit(at, new KnownNode(member.gossip().own(), MemberState.ALIVE, 1), secret.tag());
         Membership answer = new Membership(at.gossip());
-        JoinStep.News news = new JoinStep.News(answer.epochs(), answer.evictions());
+        JoinAction.News news = new JoinAction.News(answer.epochs(), answer.evictions());
         welcomed(
                 member,
-                new JoinStep.Joined(answer.descriptor(), at.gossip().own(), answer.known(), news));
+                new JoinAction.Joined(
+                        answer.descriptor(), at.gossip().own(), answer.known(), news));
     }
 
     private void admit(SimulatedMember member, KnownNode joiner, int tag) {
@@ -202,7 +203,7 @@ final class JoinExchanges {
         member.reschedule();
     }
 
-    private void welcomed(SimulatedMember member, JoinStep.Joined joined) {
+    private void welcomed(SimulatedMember member, JoinAction.Joined joined) {
         member.gossip().welcomed(joined, fleet.loop.now());
         member.reschedule();
     }

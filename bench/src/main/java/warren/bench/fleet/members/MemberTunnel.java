@@ -21,7 +21,6 @@ import warren.net.PublicKey;
 import warren.tunnel.cipher.AeadChoice;
 import warren.wireguard.Aead;
 import warren.wireguard.Datagram;
-import warren.wireguard.Device;
 import warren.wireguard.IncreasingTimestamps;
 import warren.wireguard.Keypair;
 import warren.wireguard.MessageKind;
@@ -30,6 +29,7 @@ import warren.wireguard.PacketBatch;
 import warren.wireguard.Peer;
 import warren.wireguard.SealOutcome;
 import warren.wireguard.Tai64n;
+import warren.wireguard.WireguardInterface;
 
 /// One member's WireGuard device and UDP endpoint. Its only peer is the real node. It runs on real
 /// time. Confined to the loop.
@@ -45,7 +45,7 @@ final class MemberTunnel {
     private static final Outbox OUTBOX = new Outbox();
 
     private final Fleet fleet;
-    private final Device device;
+    private final WireguardInterface device;
     private EventLoop.@Nullable Socket socket;
     private @Nullable Peer peer;
 
@@ -54,7 +54,7 @@ final class MemberTunnel {
         InstantSource clock = InstantSource.system();
         var timestamps =
                 new IncreasingTimestamps(clock, Tai64n.ZERO, IncreasingTimestamps.Reservation.NONE);
-        this.device = new Device(CIPHER, fleet.random::nextBytes, timestamps, clock);
+        this.device = new WireguardInterface(CIPHER, fleet.random::nextBytes, timestamps, clock);
         device.setPrivateKey(key);
         device.up(System.nanoTime(), OUTBOX);
     }
