@@ -95,7 +95,7 @@
             </goals>
             <configuration>
               <target>
-                <property name="to" value="${project.build.outputDirectory}/warren/agent/fastpath"/>
+                <property name="to" value="${project.build.outputDirectory}/warren/agent/machine/ebpf"/>
                 <mkdir dir="${to}"/>
                 <dependset>
                   <srcfileset dir="${project.basedir}/src/main/c" includes="*.h"/>

@@ -9,9 +9,6 @@ module warren.control {
     requires org.apache.commons.io;
 
     exports warren.control;
-    exports warren.control.api to
-            warren.agent,
-            warren.cli;
     exports warren.control.text to
             warren.agent,
             warren.cli;

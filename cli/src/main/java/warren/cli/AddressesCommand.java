@@ -4,7 +4,7 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.control.AddressReport;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren addresses`: which node owns which part of the overlay network.
 final class AddressesCommand {

@@ -4,8 +4,8 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.agent.Agent;
-import warren.agent.config.AgentConfig;
-import warren.agent.setting.Settings;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.base.config.Settings;
 
 /// `warren agent` runs this node's daemon in the foreground, and `warren teardown` cleans up after
 /// it. No other command loads the agent's classes.

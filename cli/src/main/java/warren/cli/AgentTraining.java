@@ -17,7 +17,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Stream;
 import warren.agent.Agent;
-import warren.agent.config.AgentConfig;
+import warren.agent.base.config.AgentConfig;
 
 /// Run by `packaging/train` to fill the agent's AOT cache: an agent serves some commands. It joins
 /// no cluster, because that would change this machine's network, so the remaining classes that a

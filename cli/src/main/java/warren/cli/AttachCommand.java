@@ -7,7 +7,7 @@ import java.util.Objects;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.ProtectedAttachRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 import warren.control.text.RuleText;
 
 /// `warren attach`: gives a container an interface on the overlay network.

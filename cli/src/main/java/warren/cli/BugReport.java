@@ -11,11 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import warren.agent.config.AgentConfig;
-import warren.agent.process.Tool;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.machine.process.Tool;
+import warren.control.BuildInfo;
 import warren.control.Message;
-import warren.control.api.BuildInfo;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Collects the text of a bug report. A source that fails contributes its error message.
 ///

@@ -4,14 +4,14 @@ package warren.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import warren.control.CancellationReport;
+import warren.control.CancelledInvitation;
 import warren.control.InvitationStatus;
 import warren.control.Membership;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
-import warren.control.api.CancellationReport;
-import warren.control.api.CancelledInvitation;
-import warren.control.api.Remedy;
-import warren.control.api.Routes;
+import warren.control.Remedy;
+import warren.control.Routes;
 import warren.control.text.NameList;
 
 /// Names the invitations that `evict` or `leave` ends, because a launch template may hold one.

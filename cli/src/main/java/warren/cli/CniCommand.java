@@ -4,8 +4,8 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.control.CniSetup;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
+import warren.control.Outcome;
+import warren.control.Routes;
 
 /// `warren cni enable` and `warren cni disable`.
 final class CniCommand {

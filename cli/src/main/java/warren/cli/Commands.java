@@ -6,9 +6,9 @@ import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.BuildInfo;
 import warren.control.RefusedException;
-import warren.control.api.BuildInfo;
-import warren.control.api.ReportText;
+import warren.control.ReportText;
 
 /// The command table, with the shared lookup, error handling and exit codes.
 ///

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import warren.agent.config.AgentConfig;
-import warren.agent.config.check.ConfigCheck;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.machine.configcheck.ConfigCheck;
+import warren.control.AgentClient;
 import warren.control.RefusedException;
-import warren.control.api.AgentClient;
-import warren.control.api.ReportText;
-import warren.control.api.Routes;
-import warren.control.api.SettingsReport;
+import warren.control.ReportText;
+import warren.control.Routes;
+import warren.control.SettingsReport;
 
 /// `warren config check` and `warren config show`.
 final class ConfigCommand {

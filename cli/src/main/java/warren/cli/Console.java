@@ -8,11 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.AgentConfig;
+import warren.agent.base.config.AgentConfig;
+import warren.control.AgentClient;
 import warren.control.RefusedException;
-import warren.control.api.AgentClient;
-import warren.control.api.Remedy;
-import warren.control.api.ReportText;
+import warren.control.Remedy;
+import warren.control.ReportText;
 import warren.control.text.UserText;
 
 /// Connects a command to three streams and the node's agent. Tests replace them.

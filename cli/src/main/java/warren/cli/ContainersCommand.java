@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import warren.control.AgentClient;
 import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
 import warren.control.Message;
-import warren.control.api.AgentClient;
-import warren.control.api.Routes;
-import warren.control.api.SharedContainer;
+import warren.control.Routes;
+import warren.control.SharedContainer;
 import warren.control.text.Printable;
 
 /// `warren containers`: the containers of all nodes.

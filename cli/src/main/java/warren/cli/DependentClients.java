@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import warren.control.AgentClient;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
-import warren.control.api.AgentClient;
-import warren.control.api.PathInfo;
-import warren.control.api.Routes;
+import warren.control.PathInfo;
+import warren.control.Routes;
 
 /// Finds the nodes that depend on one entry point, from the paths that the members report.
 final class DependentClients {

@@ -4,7 +4,7 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import warren.control.DetachRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren detach`: removes a container's interface and frees its address. Harmless if repeated.
 final class DetachCommand {

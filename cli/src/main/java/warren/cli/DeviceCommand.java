@@ -13,8 +13,8 @@ import warren.control.DeviceStatus;
 import warren.control.Durations;
 import warren.control.Message;
 import warren.control.NewDevice;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
+import warren.control.Outcome;
+import warren.control.Routes;
 import warren.control.text.UserText;
 
 /// `warren device add`, `list` and `remove`.

@@ -3,10 +3,10 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
-import warren.agent.config.AgentConfig;
+import warren.agent.base.config.AgentConfig;
 import warren.control.DockerNetwork;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
+import warren.control.Outcome;
+import warren.control.Routes;
 
 /// `warren docker enable` and `warren docker disable`.
 final class DockerCommand {

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import warren.control.CheckLine;
 import warren.control.DoctorResult;
-import warren.control.api.ReportText;
-import warren.control.api.Routes;
+import warren.control.ReportText;
+import warren.control.Routes;
 
 /// `warren doctor`: checks this machine against `docs/guides/install.md`.
 final class DoctorCommand {

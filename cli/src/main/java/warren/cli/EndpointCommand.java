@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import warren.control.EndpointRequest;
 import warren.control.Endpoints;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren endpoint`: shows or changes where peers reach this node.
 final class EndpointCommand {

@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.control.AgentClient;
+import warren.control.Diagnosis;
 import warren.control.NodeStatus;
+import warren.control.PathInfo;
 import warren.control.PeerStatus;
-import warren.control.api.AgentClient;
-import warren.control.api.Diagnosis;
-import warren.control.api.PathInfo;
-import warren.control.api.Remedy;
-import warren.control.api.Routes;
+import warren.control.Remedy;
+import warren.control.Routes;
 
 /// Warns when a command affects nodes that depend on an entry point. A warning never fails the
 /// command.

@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import warren.control.CancellationReport;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
+import warren.control.Remedy;
+import warren.control.Removal;
+import warren.control.Routes;
 import warren.control.SecretStatus;
-import warren.control.api.CancellationReport;
-import warren.control.api.Remedy;
-import warren.control.api.Removal;
-import warren.control.api.Routes;
 import warren.control.text.UserText;
 
 /// `warren evict`: permanently removes a node from the cluster, and rotates the secret.

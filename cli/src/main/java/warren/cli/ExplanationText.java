@@ -4,8 +4,8 @@ package warren.cli;
 import java.util.List;
 import java.util.stream.Stream;
 import warren.control.CheckLine;
-import warren.control.api.Diagnosis;
-import warren.control.api.ReportText;
+import warren.control.Diagnosis;
+import warren.control.ReportText;
 import warren.control.text.Printable;
 
 /// Prints the problems and the table of checks of a report.

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import warren.control.Durations;
+import warren.control.ForgetRequest;
 import warren.control.Message;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
-import warren.control.api.ForgetRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren forget`: removes dead nodes from the lists of all nodes.
 final class ForgetCommand {

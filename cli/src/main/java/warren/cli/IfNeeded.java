@@ -3,8 +3,8 @@ package warren.cli;
 
 import java.io.IOException;
 import warren.control.Message;
-import warren.control.api.Outcome;
-import warren.control.api.Route;
+import warren.control.Outcome;
+import warren.control.Route;
 
 /// Chooses between the two routes of a command that has `--if-needed`.
 final class IfNeeded {

@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.control.InitRequest;
 import warren.control.Membership;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
-import warren.control.api.SecretInitRequest;
+import warren.control.Outcome;
+import warren.control.Routes;
+import warren.control.SecretInitRequest;
 import warren.control.text.UserText;
 
 /// `warren init`: makes this node the first of a new cluster.

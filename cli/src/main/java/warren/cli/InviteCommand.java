@@ -6,14 +6,14 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import warren.control.DialRequest;
+import warren.control.DialStatus;
 import warren.control.InvitationStatus;
 import warren.control.InviteRequest;
 import warren.control.Message;
 import warren.control.NewInvitation;
 import warren.control.RevokeRequest;
-import warren.control.api.DialRequest;
-import warren.control.api.DialStatus;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren invite`, `invite list` and `invite revoke`.
 final class InviteCommand {

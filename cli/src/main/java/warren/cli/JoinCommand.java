@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
+import warren.control.Outcome;
+import warren.control.Routes;
 import warren.control.Status;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
 
 /// `warren join -`: joins the cluster that a token names. The token is a secret, so it is read from
 /// stdin or a file: every user of the machine can read arguments.

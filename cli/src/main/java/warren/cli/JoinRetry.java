@@ -8,11 +8,11 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import warren.control.Membership;
+import warren.control.Outcome;
 import warren.control.RefusedException;
+import warren.control.Routes;
 import warren.control.Status;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
-import warren.control.api.WaitingJoins;
+import warren.control.WaitingJoins;
 
 /// Implements `warren join --wait`.
 final class JoinRetry {

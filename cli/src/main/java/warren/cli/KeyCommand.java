@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import warren.control.KeyStatus;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren key rotate` and `warren key status`.
 final class KeyCommand {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import warren.control.api.ReportText;
+import warren.control.ReportText;
 
 /// Prints names and values in two columns. Confined to the command that prints it.
 final class KeyValueTable {

@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import warren.control.CancellationReport;
 import warren.control.ContainerStatus;
 import warren.control.DeviceStatus;
 import warren.control.InvitationStatus;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
-import warren.control.api.CancellationReport;
-import warren.control.api.Outcome;
-import warren.control.api.Remedy;
-import warren.control.api.Removal;
-import warren.control.api.Routes;
-import warren.control.api.WaitingJoins;
+import warren.control.Outcome;
+import warren.control.Remedy;
+import warren.control.Removal;
+import warren.control.Routes;
+import warren.control.WaitingJoins;
 
 /// `warren leave`: ends this machine's membership. It can join again, as a new node.
 final class LeaveCommand {

@@ -4,7 +4,7 @@ package warren.cli;
 import static java.util.stream.Collectors.joining;
 
 import java.util.List;
-import warren.control.api.BuildInfo;
+import warren.control.BuildInfo;
 
 /// Generates warren(1) in roff.
 final class ManPage {

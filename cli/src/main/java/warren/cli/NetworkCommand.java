@@ -7,8 +7,8 @@ import java.util.Objects;
 import warren.control.Message;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
+import warren.control.Outcome;
+import warren.control.Routes;
 
 /// `warren network create`, `list` and `remove`.
 final class NetworkCommand {

@@ -4,8 +4,8 @@ package warren.cli;
 import java.io.IOException;
 import java.util.Optional;
 import warren.control.PeerCount;
+import warren.control.Routes;
 import warren.control.Status;
-import warren.control.api.Routes;
 
 /// Reports the node's state after `init` or `join`. A warning never fails the command.
 final class NodeWarnings {

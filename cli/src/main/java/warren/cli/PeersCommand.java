@@ -6,8 +6,8 @@ import java.io.PrintStream;
 import java.util.List;
 import warren.control.Message;
 import warren.control.PeerStatus;
-import warren.control.api.ReportText;
-import warren.control.api.Routes;
+import warren.control.ReportText;
+import warren.control.Routes;
 
 /// `warren peers`: the other nodes, and how this one reaches them.
 final class PeersCommand {

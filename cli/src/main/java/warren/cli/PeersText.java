@@ -4,9 +4,9 @@ package warren.cli;
 import java.io.PrintStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.PathInfo;
 import warren.control.PeerStatus;
-import warren.control.api.PathInfo;
-import warren.control.api.ReportText;
+import warren.control.ReportText;
 import warren.net.port.Loopback;
 
 /// Formats `warren peers` as text.

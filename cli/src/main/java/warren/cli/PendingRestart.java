@@ -2,10 +2,10 @@
 package warren.cli;
 
 import java.util.List;
-import warren.control.api.Remedy;
-import warren.control.api.ReportText;
-import warren.control.api.Routes;
-import warren.control.api.SettingsReport;
+import warren.control.Remedy;
+import warren.control.ReportText;
+import warren.control.Routes;
+import warren.control.SettingsReport;
 
 /// Points out settings that the running agent has not read. That is no problem of the node, so it
 /// changes no exit code.

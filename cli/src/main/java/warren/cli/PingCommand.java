@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import warren.control.NodeRequest;
 import warren.control.PingReport;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren ping`: the path to a node, its latency and its MTU.
 final class PingCommand {

@@ -8,8 +8,8 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
 
 /// Keeps other users from reading a file to which the shell has redirected a secret.
 final class PrivateOutput {

@@ -7,10 +7,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import warren.control.AgentClient;
+import warren.control.PathInfo;
 import warren.control.PeerStatus;
-import warren.control.api.AgentClient;
-import warren.control.api.PathInfo;
-import warren.control.api.Remedy;
+import warren.control.Remedy;
 
 /// Warns before the eviction of the only relay between this node and some of its peers.
 final class RelayWarning {

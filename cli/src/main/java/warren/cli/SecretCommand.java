@@ -6,9 +6,9 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import warren.control.NodeRef;
+import warren.control.Routes;
+import warren.control.SecretFileStatus;
 import warren.control.SecretStatus;
-import warren.control.api.Routes;
-import warren.control.api.SecretFileStatus;
 
 /// `warren secret generate`, `rotate` and `status`.
 final class SecretCommand {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import warren.control.LaggingNode;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Warns about members that miss too many secret rotations to reconnect.
 final class SecretLockouts {

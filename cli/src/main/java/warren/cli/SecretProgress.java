@@ -4,8 +4,8 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import warren.control.Routes;
 import warren.control.SecretStatus;
-import warren.control.api.Routes;
 
 /// Shows how a new secret spreads to the nodes. The rotation does not depend on this.
 final class SecretProgress {

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.AgentConfig;
-import warren.agent.port.PortTable;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.machine.configcheck.PortTable;
+import warren.control.AgentClient;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
-import warren.control.api.AgentClient;
-import warren.control.api.Diagnosis;
 
 /// Explains that the agent is down because its configuration is invalid.
 final class StartupFailure {

@@ -4,9 +4,9 @@ package warren.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import warren.control.ReportText;
+import warren.control.Routes;
 import warren.control.Status;
-import warren.control.api.ReportText;
-import warren.control.api.Routes;
 
 /// `warren status`: this node, its cluster and its containers.
 final class StatusCommand {

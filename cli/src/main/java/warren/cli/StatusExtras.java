@@ -5,12 +5,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
+import warren.control.BuildInfo;
 import warren.control.FastPathStatus;
+import warren.control.Route;
+import warren.control.Routes;
 import warren.control.Status;
 import warren.control.WebSocketStatus;
-import warren.control.api.BuildInfo;
-import warren.control.api.Route;
-import warren.control.api.Routes;
 
 /// What `warren status` shows from other routes than [Routes#STATUS], whose record cannot grow.
 /// Each part is null if the agent is too old to have its route, or has just stopped.

@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 import warren.control.ContainerStatus;
 import warren.control.NodeStatus;
 import warren.control.PeerCount;
+import warren.control.ReportText;
 import warren.control.SecretStatus;
 import warren.control.Status;
-import warren.control.api.ReportText;
 
 /// Formats `warren status` as text.
 final class StatusText {

@@ -6,7 +6,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.control.api.ReportText;
+import warren.control.ReportText;
 
 /// One command: its name, its arguments and its action. Immutable.
 ///

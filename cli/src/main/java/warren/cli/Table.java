@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import warren.control.api.ReportText;
+import warren.control.ReportText;
 
 /// A table for a terminal: upper-case headers, two spaces between columns, right-aligned numbers,
 /// no trailing spaces. Confined to the command that prints it.

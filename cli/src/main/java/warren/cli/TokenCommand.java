@@ -4,8 +4,8 @@ package warren.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import warren.control.Routes;
 import warren.control.Token;
-import warren.control.api.Routes;
 
 /// `warren token`: prints the join token and nothing else, so that it can be piped.
 final class TokenCommand {

@@ -14,18 +14,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import warren.agent.config.check.ConfigCheck;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.configcheck.ConfigCheck;
 import warren.control.ContainerStatus;
 import warren.control.Message;
 import warren.control.NodeRef;
 import warren.control.NodeStatus;
+import warren.control.PathInfo;
 import warren.control.PeerCount;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 import warren.control.Status;
 import warren.control.Token;
-import warren.control.api.PathInfo;
 
 /// The build runs this once to fill the AOT cache of the commands. It runs the read-only commands
 /// without an agent and with typical responses, so that the cache contains every class that they

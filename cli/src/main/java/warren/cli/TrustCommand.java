@@ -3,9 +3,9 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
+import warren.control.Routes;
 import warren.control.Trust;
 import warren.control.TrustRequest;
-import warren.control.api.Routes;
 
 /// `warren trust`: the underlay subnets on which this node skips encryption.
 final class TrustCommand {

@@ -6,9 +6,9 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import warren.cli.web.WebServer;
+import warren.control.AgentClient;
 import warren.control.NodeStatus;
-import warren.control.api.AgentClient;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren web`: serves the cluster page until interrupted.
 final class WebCommand {

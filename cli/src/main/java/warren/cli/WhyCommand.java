@@ -4,9 +4,9 @@ package warren.cli;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
-import warren.control.api.Routes;
 
 /// `warren why`: explains why a source does or does not reach a target.
 final class WhyCommand {

@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import warren.control.Attempt;
+import warren.control.Diagnosis;
+import warren.control.ReportText;
 import warren.control.WhyResult;
-import warren.control.api.Attempt;
-import warren.control.api.Diagnosis;
-import warren.control.api.ReportText;
 
 /// Formats `warren why` as text: the verdict, what was tried, and then the problems.
 final class WhyText {

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.Diagnosis;
 import warren.control.Status;
-import warren.control.api.Diagnosis;
 
 final class CommandsTest {
     private static final String TOKEN =

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.config.AgentConfig;
-import warren.agent.config.check.RunningSettings;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.machine.configcheck.RunningSettings;
 import warren.control.Status;
 
 final class ConfigCommandTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.NewDevice;
-import warren.control.api.Outcome;
+import warren.control.Outcome;
 
 final class DeviceCommandTest extends FakeAgentFixture {
     private static final DeviceStatus DEVICE =

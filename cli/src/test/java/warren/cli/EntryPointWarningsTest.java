@@ -19,9 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.MatrixRow;
 import warren.control.NodeStatus;
+import warren.control.PathInfo;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
-import warren.control.api.PathInfo;
 
 final class EntryPointWarningsTest {
     private enum OtherNode {

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.control.Membership;
 import warren.control.Message;
+import warren.control.PathInfo;
 import warren.control.PeerStatus;
-import warren.control.api.PathInfo;
 
 /// `join --ephemeral`, `forget` for several nodes, and how `peers` shows them.
 final class FleetCommandsTest {

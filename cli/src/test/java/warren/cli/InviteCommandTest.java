@@ -12,17 +12,17 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.CancelledInvitation;
+import warren.control.Diagnosis;
+import warren.control.ErrorResponse;
 import warren.control.InvitationStatus;
 import warren.control.Membership;
 import warren.control.Message;
 import warren.control.NewInvitation;
 import warren.control.NodeRef;
+import warren.control.Outcome;
 import warren.control.RefusedException;
-import warren.control.api.CancelledInvitation;
-import warren.control.api.Diagnosis;
-import warren.control.api.ErrorResponse;
-import warren.control.api.Outcome;
-import warren.control.api.WaitingJoins;
+import warren.control.WaitingJoins;
 
 final class InviteCommandTest extends FakeAgentFixture {
     private static final String EXPIRES = "2030-01-02T03:04:05Z";

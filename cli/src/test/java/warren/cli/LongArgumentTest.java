@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.ErrorResponse;
 import warren.control.RefusedException;
-import warren.control.api.ErrorResponse;
 
 /// Messages repeat a long argument only in part, and still say what is wrong.
 final class LongArgumentTest {

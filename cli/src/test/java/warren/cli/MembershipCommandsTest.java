@@ -16,14 +16,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.control.DeviceStatus;
+import warren.control.Diagnosis;
+import warren.control.ErrorResponse;
 import warren.control.Membership;
+import warren.control.Outcome;
 import warren.control.PeerCount;
+import warren.control.Remedy;
+import warren.control.Routes;
 import warren.control.Status;
-import warren.control.api.Diagnosis;
-import warren.control.api.ErrorResponse;
-import warren.control.api.Outcome;
-import warren.control.api.Remedy;
-import warren.control.api.Routes;
 
 /// What `init`, `join` and `leave` report besides their result.
 final class MembershipCommandsTest {

@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
+import warren.control.Diagnosis;
 import warren.control.Message;
 import warren.control.Status;
-import warren.control.api.Diagnosis;
 
 final class MonitoringCommandsTest extends FakeAgentFixture {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.DockerNetwork;
 import warren.control.Membership;
-import warren.control.api.Outcome;
+import warren.control.Outcome;
 
 /// The options for unattended use, and the JSON field `changed`.
 final class NewOptionsTest extends FakeAgentFixture {

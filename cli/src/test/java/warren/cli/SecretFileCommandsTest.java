@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.control.Membership;
+import warren.control.Outcome;
+import warren.control.SecretFileStatus;
 import warren.control.SecretStatus;
-import warren.control.api.Outcome;
-import warren.control.api.SecretFileStatus;
 
 /// How the commands set and show the lifetime of a secret file.
 final class SecretFileCommandsTest extends FakeAgentFixture {

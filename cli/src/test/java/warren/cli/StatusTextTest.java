@@ -9,20 +9,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import warren.control.BuildInfo;
 import warren.control.CheckLine;
 import warren.control.ContainerStatus;
+import warren.control.Diagnosis;
 import warren.control.DoctorResult;
 import warren.control.FastPathStatus;
 import warren.control.NodeStatus;
+import warren.control.PathInfo;
 import warren.control.PeerCount;
 import warren.control.PeerStatus;
+import warren.control.Remedy;
+import warren.control.ReportText;
 import warren.control.Status;
 import warren.control.VersionCount;
-import warren.control.api.BuildInfo;
-import warren.control.api.Diagnosis;
-import warren.control.api.PathInfo;
-import warren.control.api.Remedy;
-import warren.control.api.ReportText;
 
 /// Compares the text output character by character.
 final class StatusTextTest {

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import warren.control.Attempt;
 import warren.control.CheckLine;
+import warren.control.Diagnosis;
+import warren.control.Remedy;
 import warren.control.WhyResult;
-import warren.control.api.Attempt;
-import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
 
 /// The requests and output of `why`, `ping` and `doctor`.
 class WhyCommandsTest {

@@ -2,8 +2,6 @@
 package warren.control;
 
 import java.util.List;
-import warren.control.api.Diagnosis;
-import warren.control.json.Derived;
 import warren.control.text.Printable;
 
 /// The response to `warren doctor`.

@@ -2,7 +2,6 @@
 package warren.control;
 
 import java.util.List;
-import warren.control.api.Diagnosis;
 
 /// What the responses to `warren why` and `warren doctor` have in common.
 public interface Explanation extends Message {

@@ -3,8 +3,6 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.control.api.PathInfo;
-import warren.control.json.Derived;
 import warren.control.text.Printable;
 
 /// One node's paths to some of its peers, and the problems that its local checks found.

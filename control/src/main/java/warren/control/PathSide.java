@@ -3,8 +3,6 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.control.api.Diagnosis;
-import warren.control.json.Derived;
 
 /// What one node finds on its own side of the path to another.
 ///

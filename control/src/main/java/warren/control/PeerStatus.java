@@ -3,8 +3,6 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.control.api.PathInfo;
-import warren.control.json.Derived;
 
 /// One other node, as `warren peers` shows it.
 ///

@@ -3,9 +3,6 @@ package warren.control;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.control.api.Diagnosis;
-import warren.control.api.PathInfo;
-import warren.control.json.Derived;
 import warren.control.text.Printable;
 
 /// The response to `warren ping`: the path to a node.

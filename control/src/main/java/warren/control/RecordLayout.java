@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import warren.control.json.Derived;
-import warren.control.json.Inline;
 
 /// What [Json] needs to know about a record class. The JDK computes this anew for each query, which
 /// would take most of the time for a list of a thousand records. Thread-safe.

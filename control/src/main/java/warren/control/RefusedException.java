@@ -2,8 +2,6 @@
 package warren.control;
 
 import org.jspecify.annotations.Nullable;
-import warren.control.api.Diagnosis;
-import warren.control.api.ProblemException;
 
 /// The agent has refused a request, or no agent is running.
 public final class RefusedException extends ProblemException {

@@ -10,16 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import warren.control.api.CheckResponse;
-import warren.control.api.ErrorResponse;
-import warren.control.api.PortReport;
 
 /// Reads the JSON that earlier releases wrote. `systemtest/wire-samples` creates the samples.
 final class ApiSamplesTest {
@@ -39,6 +34,7 @@ final class ApiSamplesTest {
                     Map.entry("RowDetail", MatrixRow.class),
                     Map.entry("SideDetail", PathSide.class),
                     Map.entry("StatusDetail", Status.class),
+                    Map.entry("Step", CheckLine.class),
                     Map.entry("StepDetail", CheckResponse.class),
                     Map.entry("WhyDetail", WhyResult.class));
 
@@ -101,18 +97,9 @@ final class ApiSamplesTest {
         }
     }
 
-    private static Class<? extends Message> type(String name) {
-        return Stream.concat(
-                        Stream.ofNullable(RENAMED.get(name)),
-                        Stream.of("", "api.", "member.", "problem.")
-                                .map(
-                                        it ->
-                                                Class.forName(
-                                                        Message.class.getModule(),
-                                                        "warren.control." + it + name))
-                                .filter(Objects::nonNull)
-                                .map(it -> it.asSubclass(Message.class)))
-                .findFirst()
-                .orElseThrow();
+    private static Class<? extends Message> type(String name) throws ClassNotFoundException {
+        return RENAMED.containsKey(name)
+                ? RENAMED.get(name)
+                : Class.forName("warren.control." + name).asSubclass(Message.class);
     }
 }

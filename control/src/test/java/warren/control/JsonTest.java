@@ -9,9 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import warren.control.api.Diagnosis;
-import warren.control.api.ErrorResponse;
-import warren.control.api.PathInfo;
 
 /// Compares the JSON that other tools rely on character by character, and reads it back.
 class JsonTest {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import warren.control.AddressReport;
+import warren.control.AgentClient;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.ClusterContainer;
@@ -36,6 +37,7 @@ import warren.control.NodeRequest;
 import warren.control.PeerStatus;
 import warren.control.PingReport;
 import warren.control.ProtectedAttachRequest;
+import warren.control.Routes;
 import warren.control.SecretStatus;
 import warren.control.Status;
 import warren.control.Token;
@@ -44,8 +46,6 @@ import warren.control.TrustRequest;
 import warren.control.WebSocketStatus;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
-import warren.control.api.AgentClient;
-import warren.control.api.Routes;
 
 /// The routes of an [AgentClient] as methods, so that a test can pass one as a method reference.
 public final class AgentCalls {

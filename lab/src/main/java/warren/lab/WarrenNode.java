@@ -9,12 +9,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import warren.control.AgentClient;
 import warren.control.AttachRequest;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.ProtectedAttachRequest;
-import warren.control.api.AgentClient;
 
 /// A machine with Warren installed. Tests use it only through its command line and its API.
 public final class WarrenNode {

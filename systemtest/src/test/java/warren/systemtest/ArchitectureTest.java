@@ -3,7 +3,9 @@ package warren.systemtest;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameEndingWith;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -19,6 +21,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -53,55 +56,22 @@ final class ArchitectureTest {
             cluster.store may use node secret
             cluster.address may use node store
             cluster.network may use node store
-            cluster.gossip may use node secret join network
-            agent.problem may use
-            agent.api may use problem
-            agent.setting may use
-            agent.kernel may use problem
-            agent.process may use problem
-            agent.store may use problem
-            agent.config may use setting
-            agent.fastpath may use kernel
-            agent.metrics may use api problem kernel
-            agent.firewall may use problem kernel process
-            agent.container may use problem kernel store
-            agent.tunnel may use problem kernel process store config
-            agent.device may use problem kernel store container
-            agent.dns may use problem kernel firewall container
-            agent.migration may use store container
-            agent.translation may use kernel firewall container
-            agent.host may use translation kernel process fastpath firewall container tunnel dns
-            agent.member may use problem store host
-            agent.join may use problem store host member
-            agent.port may use problem setting kernel config dns host
-            agent.config.check may use problem setting config port
-            agent.map may use problem kernel container device member
-            agent.replica may use container map
-            agent.feature may use api kernel store config metrics firewall host member join map
-            agent.peer may use problem kernel process firewall tunnel host map
-            agent.fastpath.steering may use api problem kernel config fastpath firewall container host map feature
-            agent.invitation may use api problem store config metrics host member join map feature
-            agent.stable may use problem store firewall container translation host map
-            agent.names may use stable replica api problem kernel config metrics container device dns host member map feature
-            agent.diagnostics.remote may use problem host member map peer
-            agent.key may use api problem store metrics tunnel host member join feature peer
-            agent.websocket may use api problem kernel process store config host member join feature peer
-            agent.access may use problem store metrics firewall container host map feature names
-            agent.device.gateway may use api problem kernel store config metrics firewall container tunnel device host member join port map feature peer names
-            agent.diagnostics.status may use problem kernel firewall container tunnel host member join map feature peer diagnostics.remote websocket
-            agent.reconcile may use problem setting kernel store config firewall container tunnel device host member map feature peer fastpath fastpath.steering names key access device.gateway
-            agent.diagnostics.metrics may use kernel metrics firewall container tunnel device host member map feature peer names diagnostics.status
-            agent.diagnostics.why may use firewall problem config dns kernel container tunnel device host member map peer names diagnostics.remote access device.gateway diagnostics.status
-            agent.attach may use api problem kernel container host member map feature access reconcile
-            agent.diagnostics.doctor may use problem config kernel firewall device host member join map feature names diagnostics.remote websocket device.gateway diagnostics.status diagnostics.why
-            agent.cni may use api problem kernel store container tunnel member feature names reconcile attach
-            agent.share may use container replica
-            agent.discovery may use replica api problem setting store config container host member map feature names share
-            agent.docker may use dns replica share setting api problem kernel store firewall container host member map feature reconcile attach config
-            agent.diagnostics may use docker dns problem host member map feature peer fastpath.steering names diagnostics.remote websocket access device.gateway diagnostics.status diagnostics.metrics diagnostics.why diagnostics.doctor api config kernel container""";
+            cluster.gossip may use node secret join network""";
 
     /// Modules whose packages are all listed above.
-    private static final Set<String> LISTED = Set.of("tunnel", "cluster", "agent");
+    private static final Set<String> LISTED = Set.of("tunnel", "cluster");
+
+    /// Each layer of the agent may use only itself and the layers before it.
+    private static final List<String> AGENT_LAYERS =
+            List.of(
+                    "base",
+                    "machine",
+                    "membership",
+                    "naming",
+                    "reconcile",
+                    "engine",
+                    "diagnostics",
+                    "node");
 
     private static final List<String> PURE =
             List.of("warren.net..", "warren.wireguard..", "warren.cluster..", "warren.paths..");
@@ -196,7 +166,7 @@ final class ArchitectureTest {
                         .filter(name -> LISTED.contains(name.replaceAll("[.].*", "")))
                         .collect(Collectors.toSet());
         PACKAGES.lines().forEach(line -> packages.remove(line.replaceAll(" may use.*", "")));
-        packages.removeAll(Set.of("agent", "agent.node")); // they put the others together
+
         assertEquals(Set.of(), packages);
     }
 
@@ -224,6 +194,40 @@ final class ArchitectureTest {
                     .because(line)
                     .check(WARREN);
         }
+    }
+
+    @Test
+    void theAgentsLayersDependDownwardsOnly() {
+        assertOrder("warren.agent", AGENT_LAYERS);
+    }
+
+    @Test
+    void theStagesOfWhyDependOnlyOnEarlierStages() {
+        assertOrder("warren.agent.diagnostics.why", List.of("resolve", "observe", "decide"));
+    }
+
+    /// Every subpackage of `parent` must be in one of the layers. The classes in `parent` itself
+    /// put the
+    /// layers together.
+    private static void assertOrder(String parent, List<String> layers) {
+        List<String> allowed = new ArrayList<>();
+        for (String layer : layers) {
+            allowed.add(parent + "." + layer + "..");
+            noClasses()
+                    .that()
+                    .resideInAPackage(allowed.getLast())
+                    .should()
+                    .dependOnClassesThat(
+                            resideInAPackage(parent + "..")
+                                    .and(not(resideInAnyPackage(allowed.toArray(String[]::new)))))
+                    .check(WARREN);
+        }
+        classes()
+                .that()
+                .resideInAPackage(parent + ".*..")
+                .should()
+                .resideInAnyPackage(allowed.toArray(String[]::new))
+                .check(WARREN);
     }
 
     @Test

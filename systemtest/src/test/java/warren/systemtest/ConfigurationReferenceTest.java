@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import warren.agent.config.AgentConfig;
-import warren.agent.setting.Settings;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.base.config.Settings;
 
 /// Compares the configuration reference with the agent's parser and the shipped sources.
 final class ConfigurationReferenceTest {

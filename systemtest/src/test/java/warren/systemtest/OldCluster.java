@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import warren.control.api.AgentClient;
+import warren.control.AgentClient;
 import warren.lab.Await;
 import warren.lab.Fixtures;
 import warren.lab.Lan;

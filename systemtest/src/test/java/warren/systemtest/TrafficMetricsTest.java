@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.agent.config.AgentConfig;
+import warren.agent.base.config.AgentConfig;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 

@@ -13,9 +13,9 @@ import warren.agent.diagnostics.remote.Request;
 import warren.cluster.join.InvitationId;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.control.CancellationReport;
+import warren.control.CancelledInvitation;
 import warren.control.RefusedException;
-import warren.control.api.CancellationReport;
-import warren.control.api.CancelledInvitation;
 
 /// Asks all live members which of their invitations an eviction cancels. Thread-safe; blocks.
 ///

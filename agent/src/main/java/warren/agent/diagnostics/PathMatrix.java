@@ -12,16 +12,16 @@ import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.status.HealthAssessor;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.diagnostics.status.StatusReport;
-import warren.agent.map.LiveMap;
-import warren.agent.member.GossipLoop;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.member.GossipLoop;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
+import warren.control.Diagnosis;
 import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
+import warren.control.PathInfo;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
-import warren.control.api.PathInfo;
 
 /// Collects rows of the connectivity matrix on demand. Nodes report what they already know, and
 /// probe nothing. Thread-safe.

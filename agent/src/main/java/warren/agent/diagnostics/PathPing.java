@@ -14,17 +14,17 @@ import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.status.PathFaults;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.diagnostics.status.StatusReport;
-import warren.agent.diagnostics.why.Target;
-import warren.agent.diagnostics.why.TargetResolver;
-import warren.agent.host.Host;
-import warren.agent.kernel.NodeNetwork;
-import warren.agent.map.LiveMap;
-import warren.agent.map.NetworkMap;
+import warren.agent.diagnostics.why.resolve.Target;
+import warren.agent.diagnostics.why.resolve.TargetResolver;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.NetworkMap;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.control.Diagnosis;
 import warren.control.PingReport;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 
 /// Measures the latency of the path to a node and of both legs of a relayed path. Thread-safe.

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import warren.agent.feature.Check;
-import warren.agent.feature.Feature;
-import warren.agent.feature.Registry;
-import warren.agent.host.Host;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.host.Host;
+import warren.agent.membership.feature.Check;
+import warren.agent.membership.feature.Feature;
+import warren.agent.membership.feature.Registry;
 import warren.cluster.node.Instance;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 
 /// Detects that this machine's clock is behind an earlier time: that of the agent's last start, or
 /// of a start whose record other nodes hold, as after a restored backup.

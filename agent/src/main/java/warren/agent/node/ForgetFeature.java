@@ -7,24 +7,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import warren.agent.feature.Feature;
-import warren.agent.feature.NodeCore;
-import warren.agent.feature.Registry;
-import warren.agent.map.NetworkMap;
-import warren.agent.member.NodeLookup;
+import warren.agent.membership.feature.Feature;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.feature.Registry;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.member.NodeLookup;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.store.PendingPeer;
+import warren.control.Diagnosis;
+import warren.control.ForgetRequest;
+import warren.control.NodeList;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
+import warren.control.Outcome;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
-import warren.control.api.ForgetRequest;
-import warren.control.api.NodeList;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Implements `warren forget`. Thread-safe.
 record ForgetFeature(NodeCore core, Reconciler reconciler) implements Feature {

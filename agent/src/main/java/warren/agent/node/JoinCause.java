@@ -5,17 +5,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import warren.agent.join.FailedDial;
-import warren.agent.join.FailedDial.Cause;
-import warren.agent.join.JoinAddress;
-import warren.agent.join.JoinDialer;
-import warren.agent.peer.PublicAddresses;
-import warren.agent.problem.ProblemCode;
-import warren.agent.websocket.EntryDialing;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.membership.join.FailedDial;
+import warren.agent.membership.join.FailedDial.Cause;
+import warren.agent.membership.join.JoinAddress;
+import warren.agent.membership.join.JoinDialer;
+import warren.agent.membership.peer.PublicAddresses;
+import warren.agent.membership.websocket.EntryDialing;
 import warren.cluster.join.JoinFailure;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
+import warren.control.Remedy;
 import warren.net.IpAddress;
 
 /// Turns the facts of a failed join into a summary, evidence and remedies. Immutable.

@@ -8,21 +8,21 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import warren.agent.config.AgentConfig;
-import warren.agent.container.Attacher;
-import warren.agent.container.Container;
-import warren.agent.feature.NodeCore;
-import warren.agent.host.AgentSocket;
-import warren.agent.host.Host;
-import warren.agent.join.JoinDialer;
-import warren.agent.kernel.Kernel;
-import warren.agent.metrics.Scrape;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.SavedNode;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.SavedNode;
+import warren.agent.machine.container.Attacher;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.host.AgentSocket;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.kernel.Kernel;
+import warren.agent.machine.metrics.Scrape;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.join.JoinDialer;
 import warren.cluster.node.NodeRecord;
+import warren.control.Diagnosis;
 import warren.control.Membership;
 import warren.control.Status;
-import warren.control.api.Diagnosis;
 
 /// A running node that belongs to a cluster: starts and stops its components, and leaves the
 /// cluster. Thread-safe.

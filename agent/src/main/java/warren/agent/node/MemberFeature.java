@@ -6,21 +6,21 @@ import java.util.List;
 import warren.agent.diagnostics.status.DuplicateNodes;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.diagnostics.status.VersionReport;
-import warren.agent.feature.Check;
-import warren.agent.feature.Feature;
-import warren.agent.feature.NodeCore;
-import warren.agent.feature.Registry;
-import warren.agent.member.GossipLoop;
-import warren.agent.member.NodeLookup;
+import warren.agent.membership.feature.Check;
+import warren.agent.membership.feature.Feature;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.feature.Registry;
+import warren.agent.membership.member.GossipLoop;
+import warren.agent.membership.member.NodeLookup;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.store.PendingPeer;
+import warren.control.Diagnosis;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
+import warren.control.Routes;
 import warren.control.SecretStatus;
-import warren.control.api.Diagnosis;
-import warren.control.api.Routes;
 
 /// Implements `warren secret` and `evict`. Thread-safe.
 record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) implements Feature {

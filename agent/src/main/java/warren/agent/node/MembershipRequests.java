@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Loop;
+import warren.agent.machine.host.Loop;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
-import warren.control.api.WaitingJoins;
+import warren.control.WaitingJoins;
 
 /// Runs `init`, `join` and `leave` one at a time, and knows how the current or last join stands.
 /// Thread-safe.

@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import warren.agent.api.RouteTable;
-import warren.agent.join.SecretFile;
-import warren.agent.join.SecretFileExpiry;
-import warren.agent.store.NodeSettings;
+import warren.agent.base.api.RouteTable;
+import warren.agent.base.store.NodeSettings;
+import warren.agent.membership.join.SecretFile;
+import warren.agent.membership.join.SecretFileExpiry;
 import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;
+import warren.control.Diagnosis;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.MalformedJsonException;
 import warren.control.Membership;
+import warren.control.Outcome;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
-import warren.control.api.SecretInitRequest;
+import warren.control.Routes;
+import warren.control.SecretInitRequest;
 
 /// The variants of `init`, `join` and `leave`. Decides whether a request repeats an earlier one, or
 /// makes the [Daemon] create or remove the node. Thread-safe.

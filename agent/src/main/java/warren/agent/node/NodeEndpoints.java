@@ -3,17 +3,17 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.util.List;
-import warren.agent.feature.Feature;
-import warren.agent.feature.NodeCore;
-import warren.agent.feature.Registry;
-import warren.agent.map.EndpointInput;
+import warren.agent.membership.feature.Feature;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.feature.Registry;
+import warren.agent.membership.map.EndpointInput;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
 import warren.control.Endpoints;
 import warren.control.RefusedException;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Shows and changes the endpoints that an operator configures. Thread-safe.
 record NodeEndpoints(NodeCore core, Reconciler reconciler) implements Feature {

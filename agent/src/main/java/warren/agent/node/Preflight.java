@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import warren.agent.config.AgentConfig;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.base.problem.CheckResult;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.doctor.DoctorReport;
-import warren.agent.firewall.PacketFilter;
-import warren.agent.host.Host;
-import warren.agent.kernel.HostNetwork;
-import warren.agent.kernel.Kernel;
-import warren.agent.kernel.Snapshot;
-import warren.agent.problem.CheckResult;
-import warren.agent.problem.ProblemCode;
+import warren.agent.machine.firewall.PacketFilter;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.kernel.HostNetwork;
+import warren.agent.machine.kernel.Kernel;
+import warren.agent.machine.kernel.Snapshot;
+import warren.control.Diagnosis;
 import warren.control.DoctorResult;
-import warren.control.api.Diagnosis;
 import warren.net.IpAddress;
 
 /// `warren doctor` on a host where no node runs.

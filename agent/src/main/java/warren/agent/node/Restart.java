@@ -2,16 +2,16 @@
 package warren.agent.node;
 
 import java.io.IOException;
-import warren.agent.host.Host;
-import warren.agent.key.KeyRotation;
-import warren.agent.problem.ProblemCode;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.SavedNode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.SavedNode;
+import warren.agent.machine.host.Host;
+import warren.agent.membership.key.KeyRotation;
 import warren.cluster.node.Instance;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
-import warren.control.api.Diagnosis;
-import warren.control.api.ProblemException;
+import warren.control.Diagnosis;
+import warren.control.ProblemException;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
 

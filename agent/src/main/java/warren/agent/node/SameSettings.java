@@ -9,15 +9,15 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.feature.NodeCore;
-import warren.agent.map.EndpointInput;
-import warren.agent.store.NodeSettings;
+import warren.agent.base.store.NodeSettings;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.map.EndpointInput;
 import warren.cluster.node.HostPort;
+import warren.control.Diagnosis;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
+import warren.control.Remedy;
 import warren.net.IpPrefix;
 
 /// Checks the options of an `init` or `join` that is repeated on a member. They take effect only on

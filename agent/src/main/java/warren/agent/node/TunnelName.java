@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
-import warren.agent.kernel.NodeNetwork;
-import warren.agent.kernel.Snapshot;
-import warren.agent.store.NodeFiles;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.agent.machine.kernel.Snapshot;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 

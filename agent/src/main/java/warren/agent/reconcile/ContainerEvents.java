@@ -5,7 +5,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
-import warren.agent.kernel.Snapshot;
+import warren.agent.machine.kernel.Snapshot;
 import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
 

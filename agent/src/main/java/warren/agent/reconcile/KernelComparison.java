@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import warren.agent.kernel.Change;
-import warren.agent.kernel.DesiredState;
-import warren.agent.kernel.Kernel;
-import warren.agent.kernel.KernelPlan;
-import warren.agent.kernel.NodeNetwork;
-import warren.agent.kernel.Snapshot;
+import warren.agent.machine.kernel.Change;
+import warren.agent.machine.kernel.DesiredState;
+import warren.agent.machine.kernel.Kernel;
+import warren.agent.machine.kernel.KernelPlan;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.agent.machine.kernel.Snapshot;
 import warren.linux.route.Link;
 
 /// Compares the desired state with the kernel's. Reading six sysctls per container is half the cost

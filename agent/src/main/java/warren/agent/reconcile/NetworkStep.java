@@ -7,19 +7,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import warren.agent.feature.Check;
-import warren.agent.feature.Feature;
-import warren.agent.feature.NodeCore;
-import warren.agent.feature.Registry;
-import warren.agent.map.LocalNetworks;
-import warren.agent.map.LocalState;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.StateFile;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateFile;
+import warren.agent.membership.feature.Check;
+import warren.agent.membership.feature.Feature;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.feature.Registry;
+import warren.agent.membership.map.LocalNetworks;
+import warren.agent.membership.map.LocalState;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.OverlayNetwork;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 import warren.net.IpPrefix;
 
 /// Remembers for which named network this node uses each isolated subnet, and puts the consequences

@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import warren.agent.access.AccessControl;
-import warren.agent.access.Admissions;
-import warren.agent.container.Container;
-import warren.agent.device.gateway.GatewayStep;
-import warren.agent.fastpath.steering.FastPathStep;
-import warren.agent.feature.NodeCore;
-import warren.agent.firewall.AccessFilters;
-import warren.agent.firewall.PacketFilter;
-import warren.agent.host.Host;
-import warren.agent.kernel.HostNetwork;
-import warren.agent.kernel.Kernel;
-import warren.agent.kernel.Snapshot;
-import warren.agent.map.LiveMap;
-import warren.agent.map.NetworkMap;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.firewall.AccessFilters;
+import warren.agent.machine.firewall.PacketFilter;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.kernel.HostNetwork;
+import warren.agent.machine.kernel.Kernel;
+import warren.agent.machine.kernel.Snapshot;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.access.AccessControl;
+import warren.agent.naming.access.Admissions;
+import warren.agent.reconcile.fastpath.FastPathStep;
+import warren.agent.reconcile.gateway.GatewayStep;
+import warren.control.Diagnosis;
 import warren.control.TrustRequest;
-import warren.control.api.Diagnosis;
 import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
 import warren.paths.TunnelMtu;
@@ -292,7 +292,7 @@ public final class Pass {
                 || gateway.isWaiting();
     }
 
-    /// See [warren.agent.container.Containers#hostAddressDue].
+    /// See [warren.agent.machine.container.Containers#hostAddressDue].
     OptionalLong hostAddressDue() {
         return containers.containers().hostAddressDue();
     }

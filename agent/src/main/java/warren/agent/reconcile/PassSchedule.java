@@ -2,7 +2,7 @@
 package warren.agent.reconcile;
 
 import java.util.concurrent.TimeUnit;
-import warren.agent.host.Deadlines;
+import warren.agent.machine.host.Deadlines;
 
 /// Decides when the next pass and the next observation of the peers are due. Time is a parameter.
 /// Confined to the reconcile loop.

@@ -2,14 +2,14 @@
 package warren.agent.reconcile;
 
 import java.io.IOException;
-import warren.agent.access.AccessControl;
-import warren.agent.host.Host;
-import warren.agent.kernel.HostNetwork;
-import warren.agent.key.KeyRotation;
-import warren.agent.map.LiveMap;
-import warren.agent.map.NetworkMap;
-import warren.agent.map.Presence;
-import warren.agent.peer.PathLoop;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.kernel.HostNetwork;
+import warren.agent.membership.key.KeyRotation;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Presence;
+import warren.agent.membership.peer.PathLoop;
+import warren.agent.naming.access.AccessControl;
 import warren.cluster.node.NodeId;
 import warren.net.InterfaceState;
 import warren.paths.Contact;

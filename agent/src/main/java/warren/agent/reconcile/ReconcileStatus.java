@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import warren.agent.problem.ProblemCode;
-import warren.agent.tunnel.Tunnel;
-import warren.control.api.Diagnosis;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.tunnel.Tunnel;
+import warren.control.Diagnosis;
 
 /// Collects reconciliation problems for `status` and logs changes. Written on the reconcile loop
 /// and read from any thread.

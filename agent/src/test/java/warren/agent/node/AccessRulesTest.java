@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.firewall.AccessFilters;
-import warren.agent.firewall.NftRuleset;
+import warren.agent.machine.firewall.AccessFilters;
+import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.ContainerRule;
@@ -30,9 +30,9 @@ import warren.control.DeviceRequest;
 import warren.control.Explanation;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.Routes;
 import warren.control.TrustRequest;
 import warren.control.WhyRequest;
-import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// `web` on node a, and `db` with a rule on node b, with whole agents in memory.

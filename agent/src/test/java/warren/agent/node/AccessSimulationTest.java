@@ -18,14 +18,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.host.MemoryHost;
+import warren.agent.machine.host.MemoryHost;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.MemberState;
 import warren.control.JoinRequest;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
-import warren.control.api.Routes;
+import warren.control.Routes;
 import warren.net.IpAddress;
 
 /// Whole agents under random starts, stops, address reuse, late names, agent stops and partitions.

@@ -24,8 +24,8 @@ import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.Routes;
 import warren.control.WhyRequest;
-import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// Moves a fixed address from node a to node b, and watches from node c.

@@ -18,12 +18,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.Agent;
-import warren.agent.api.CniResponse;
-import warren.agent.container.ContainerLink;
+import warren.agent.base.api.CniResponse;
+import warren.agent.machine.container.ContainerLink;
 import warren.control.AttachRequest;
 import warren.control.ContainerStatus;
 import warren.control.NetworkRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 import warren.net.IpPrefix;
 
 /// The rules of the CNI specification 1.1.0 for plugins, each checked by a test that quotes it. A

@@ -12,13 +12,13 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.container.Availability;
-import warren.agent.container.ContainerNames;
-import warren.agent.container.Readiness;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.Readiness;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.NetworkRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 @ExtendWith(FastCurves.class)
 class ContainerListTest {

@@ -12,12 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.config.AgentConfig;
-import warren.agent.host.LinuxHost;
-import warren.agent.setting.Settings;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.StateDirectory;
-import warren.agent.tunnel.FakeTunnel;
+import warren.agent.base.config.AgentConfig;
+import warren.agent.base.config.Settings;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.machine.host.LinuxHost;
+import warren.agent.machine.tunnel.FakeTunnel;
 import warren.control.InitRequest;
 import warren.control.Status;
 

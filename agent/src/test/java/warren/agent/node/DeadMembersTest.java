@@ -14,10 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.MemberState;
+import warren.control.ForgetRequest;
 import warren.control.NodeRef;
 import warren.control.RefusedException;
-import warren.control.api.ForgetRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Two whole agents that list dead members: finding each other, and `warren forget`.
 @Tag("scalable")

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.host.GossipSocket;
+import warren.agent.machine.host.GossipSocket;
 import warren.control.ContainerStatus;
 import warren.control.MalformedJsonException;
 import warren.control.Message;

@@ -19,12 +19,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.container.LinkFault;
-import warren.agent.firewall.NftFeature;
-import warren.agent.host.MemoryHost;
-import warren.agent.kernel.Conntrack;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.container.LinkFault;
+import warren.agent.machine.firewall.NftFeature;
+import warren.agent.machine.host.MemoryHost;
+import warren.agent.machine.kernel.Conntrack;
 import warren.cluster.node.FastCurves;
+import warren.control.Diagnosis;
 import warren.control.Explanation;
 import warren.control.Finding;
 import warren.control.JoinRequest;
@@ -33,10 +34,9 @@ import warren.control.MatrixRequest;
 import warren.control.MatrixRow;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.Routes;
 import warren.control.Status;
 import warren.control.WhyRequest;
-import warren.control.api.Diagnosis;
-import warren.control.api.Routes;
 
 /// Three whole agents in memory that diagnose connectivity between each other.
 @ExtendWith(FastCurves.class)

@@ -20,9 +20,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.host.MemoryInternet;
-import warren.agent.store.NodeFiles;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.machine.host.MemoryInternet;
 import warren.cluster.node.FastCurves;
+import warren.control.DialRequest;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -32,8 +33,7 @@ import warren.control.NewInvitation;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
-import warren.control.api.DialRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Issuers behind symmetric NATs that connect to a public host, as whole agents in virtual time.
 @ExtendWith(FastCurves.class)

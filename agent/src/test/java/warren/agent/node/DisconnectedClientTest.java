@@ -10,16 +10,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.host.MemoryInternet;
-import warren.agent.host.MemoryInternet.Uplink;
+import warren.agent.machine.host.MemoryInternet;
+import warren.agent.machine.host.MemoryInternet.Uplink;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
-import warren.control.api.PathInfo;
-import warren.control.api.PathInfo.Kind;
-import warren.control.api.PathInfo.Role;
-import warren.control.api.Routes;
+import warren.control.PathInfo;
+import warren.control.PathInfo.Kind;
+import warren.control.PathInfo.Role;
+import warren.control.Routes;
 
 /// `warren leave` and `warren evict` need the role of a peer even while it has no path.
 @ExtendWith(FastCurves.class)

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.container.Container;
-import warren.agent.docker.MemoryDocker;
-import warren.agent.host.InterceptedFiles;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.RuntimeBackup;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.engine.docker.MemoryDocker;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.host.InterceptedFiles;
 import warren.cluster.node.FastCurves;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 
 /// How the Docker container `db` gets its access rule and keeps it, with a Docker in memory.
 @ExtendWith(FastCurves.class)

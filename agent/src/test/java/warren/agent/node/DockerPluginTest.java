@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
-import warren.agent.container.ContainerNames;
+import warren.agent.machine.container.ContainerNames;
 import warren.control.ContainerStatus;
 
 /// The agent's responses to the requests that Docker sends. The machine is in memory, and there is

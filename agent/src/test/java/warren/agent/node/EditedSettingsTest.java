@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.cluster.node.FastCurves;
+import warren.control.Diagnosis;
 import warren.control.DoctorResult;
-import warren.control.api.Diagnosis;
-import warren.control.api.Route;
-import warren.control.api.Routes;
+import warren.control.Route;
+import warren.control.Routes;
 
 @ExtendWith(FastCurves.class)
 class EditedSettingsTest {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.node.Agents.Agent;
+import warren.control.Diagnosis;
 import warren.control.EndpointRequest;
 import warren.control.Finding;
 import warren.control.InviteRequest;
@@ -25,10 +26,9 @@ import warren.control.NodeRequest;
 import warren.control.PeerCount;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
+import warren.control.Remedy;
+import warren.control.Routes;
 import warren.control.WhyRequest;
-import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
-import warren.control.api.Routes;
 
 /// Ephemeral nodes beside two permanent ones, as whole agents in virtual time.
 class EphemeralNodesTest extends TwoPermanentNodes {

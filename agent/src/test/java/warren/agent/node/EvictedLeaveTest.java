@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.node.FastCurves;
 import warren.control.LeaveRequest;
 import warren.control.NodeRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 @ExtendWith(FastCurves.class)
 final class EvictedLeaveTest {

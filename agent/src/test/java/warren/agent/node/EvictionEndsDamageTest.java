@@ -22,15 +22,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.access.ExtremeGrants;
-import warren.agent.container.Readiness;
-import warren.agent.dns.DnsQuery;
-import warren.agent.host.AgentSocket;
-import warren.agent.host.MemoryDns;
-import warren.agent.names.Dns;
-import warren.agent.names.ShareMarker;
-import warren.agent.peer.ExtremeProbes;
-import warren.agent.store.SavedNode;
+import warren.agent.base.store.SavedNode;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.host.AgentSocket;
+import warren.agent.machine.host.MemoryDns;
+import warren.agent.membership.peer.ExtremeProbes;
+import warren.agent.naming.access.ExtremeGrants;
+import warren.agent.naming.names.Dns;
+import warren.agent.naming.names.ShareMarker;
 import warren.cluster.gossip.ExtremeGossip;
 import warren.cluster.join.JoinMessage;
 import warren.cluster.network.NetworkCodec;
@@ -49,7 +49,7 @@ import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Whatever a member has sent, the cluster works again after that member's eviction.
 @ExtendWith(FastCurves.class)

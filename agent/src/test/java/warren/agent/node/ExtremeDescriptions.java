@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import warren.agent.host.AgentSocket;
-import warren.agent.share.Description;
-import warren.agent.share.DescriptionMessage;
-import warren.agent.share.EncodedDescription;
-import warren.agent.share.OwnDescriptions;
-import warren.agent.share.ShareLabel;
+import warren.agent.machine.host.AgentSocket;
+import warren.agent.naming.discovery.Description;
+import warren.agent.naming.discovery.DescriptionMessage;
+import warren.agent.naming.discovery.EncodedDescription;
+import warren.agent.naming.discovery.OwnDescriptions;
+import warren.agent.naming.discovery.ShareLabel;
 import warren.cluster.node.ExtremeValues;
 import warren.net.IpAddress;
 

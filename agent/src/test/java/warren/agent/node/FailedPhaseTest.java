@@ -20,15 +20,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import warren.agent.attach.Attachments;
-import warren.agent.host.MemoryHost;
-import warren.agent.kernel.Change;
+import warren.agent.machine.host.MemoryHost;
+import warren.agent.machine.kernel.Change;
 import warren.agent.node.Agents.Agent;
+import warren.agent.reconcile.Attachments;
 import warren.cluster.node.FastCurves;
 import warren.control.DeviceRequest;
 import warren.control.NodeRequest;
+import warren.control.Routes;
 import warren.control.TrustRequest;
-import warren.control.api.Routes;
 import warren.net.IpPrefix;
 
 /// Fails each phase of a pass in turn, while the map withdraws a permission. Nothing forbidden

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
 import warren.cluster.node.FastCurves;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// A member tells `a` that it no longer belongs to the cluster.
 @ExtendWith(FastCurves.class)

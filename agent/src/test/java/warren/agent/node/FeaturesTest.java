@@ -9,9 +9,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.api.RouteTable;
+import warren.agent.base.api.RouteTable;
 import warren.cluster.node.FastCurves;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 @ExtendWith(FastCurves.class)
 class FeaturesTest {

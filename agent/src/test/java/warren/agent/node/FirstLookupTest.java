@@ -15,9 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.dns.DnsQuery;
-import warren.agent.host.MemoryDns;
-import warren.agent.names.Dns;
+import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.host.MemoryDns;
+import warren.agent.naming.names.Dns;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.StateDirectory;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateDirectory;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.FastCurves;
 import warren.control.NetworkRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// A member reserves all subnets in the name of `a`, which has no Docker.
 @ExtendWith(FastCurves.class)

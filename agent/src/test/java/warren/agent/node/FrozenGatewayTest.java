@@ -18,10 +18,10 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import warren.agent.store.StateSamples;
+import warren.agent.base.store.StateSamples;
 import warren.cluster.node.FastCurves;
 import warren.control.DeviceStatus;
-import warren.control.api.Routes;
+import warren.control.Routes;
 import warren.net.WebSocketUrl;
 
 /// An agent starts from an earlier release's state, and uses the files that 110ed4d3 lacks.

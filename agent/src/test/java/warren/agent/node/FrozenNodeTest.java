@@ -17,16 +17,16 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
-import warren.agent.container.Containers;
-import warren.agent.container.FakeAttacher;
-import warren.agent.container.Lease;
-import warren.agent.invitation.Redeemer;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.SavedNode;
-import warren.agent.store.StateSamples;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.SavedNode;
+import warren.agent.base.store.StateSamples;
+import warren.agent.machine.container.Containers;
+import warren.agent.machine.container.FakeAttacher;
+import warren.agent.machine.container.Lease;
+import warren.agent.membership.invitation.Redeemer;
 import warren.cluster.store.NamesFile;
 import warren.control.Message;
-import warren.control.api.Routes;
+import warren.control.Routes;
 import warren.net.IpAddress;
 
 /// An agent starts from the state that 110ed4d3 wrote, and uses the files that 3e15212 lacks.

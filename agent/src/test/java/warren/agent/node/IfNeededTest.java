@@ -11,9 +11,10 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import warren.agent.Agent;
-import warren.agent.store.NodeFiles;
+import warren.agent.base.store.NodeFiles;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
+import warren.control.ForgetRequest;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -22,11 +23,10 @@ import warren.control.Message;
 import warren.control.NetworkRequest;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
+import warren.control.Outcome;
 import warren.control.RefusedException;
-import warren.control.api.ForgetRequest;
-import warren.control.api.Outcome;
-import warren.control.api.Route;
-import warren.control.api.Routes;
+import warren.control.Route;
+import warren.control.Routes;
 
 /// Requests that succeed if the wanted state already holds.
 class IfNeededTest extends TwoPermanentNodes {

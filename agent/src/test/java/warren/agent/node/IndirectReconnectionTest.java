@@ -18,17 +18,17 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.host.MemoryInternet;
-import warren.agent.host.MemoryInternet.Uplink;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.machine.host.MemoryInternet;
+import warren.agent.machine.host.MemoryInternet.Uplink;
 import warren.agent.node.Agents.Agent;
-import warren.agent.store.NodeFiles;
 import warren.cluster.node.AbsentMembers;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Three whole agents find each other among dead members. `hub` is public, and relays between the
 /// others. `peer` is behind a symmetric NAT, and `node` is behind one too or has only WebSocket.

@@ -27,15 +27,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
-import warren.agent.api.CniResponse;
-import warren.agent.container.AccessRule;
-import warren.agent.container.Container;
-import warren.agent.docker.MemoryDocker;
-import warren.agent.host.InterceptedFiles;
-import warren.agent.store.NodeFiles;
+import warren.agent.base.api.CniResponse;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.engine.docker.MemoryDocker;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.host.InterceptedFiles;
 import warren.cluster.node.FastCurves;
 import warren.control.DetachRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Interrupts a command for the container `db` at each of its operations on the host and on files.
 /// At no moment may `db` admit a client that it admits neither before nor after the command.

@@ -26,16 +26,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
-import warren.agent.invitation.Redeemer;
-import warren.agent.join.JoinAddress;
-import warren.agent.problem.ProblemCode;
-import warren.agent.store.StateDirectory;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.membership.invitation.Redeemer;
+import warren.agent.membership.join.JoinAddress;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
 import warren.cluster.join.Redemption;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.NodeId;
+import warren.control.CancellationReport;
+import warren.control.CancelledInvitation;
+import warren.control.ErrorResponse;
 import warren.control.InvitationStatus;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -45,11 +48,8 @@ import warren.control.NewInvitation;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
+import warren.control.Routes;
 import warren.control.Status;
-import warren.control.api.CancellationReport;
-import warren.control.api.CancelledInvitation;
-import warren.control.api.ErrorResponse;
-import warren.control.api.Routes;
 
 /// Invitations on in-memory machines with real state files.
 @ExtendWith(FastCurves.class)

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
 import warren.cluster.node.FastCurves;
+import warren.control.ErrorResponse;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.Membership;
 import warren.control.PeerCount;
 import warren.control.RefusedException;
-import warren.control.api.ErrorResponse;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `warren join` on a node that already belongs to that cluster.
 @ExtendWith(FastCurves.class)

@@ -4,12 +4,12 @@ package warren.agent.node;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
-import warren.agent.join.FailedDial;
-import warren.agent.join.FailedDial.Cause;
-import warren.agent.join.JoinAddress;
-import warren.agent.join.JoinDialer;
+import warren.agent.membership.join.FailedDial;
+import warren.agent.membership.join.FailedDial.Cause;
+import warren.agent.membership.join.JoinAddress;
+import warren.agent.membership.join.JoinDialer;
 import warren.cluster.node.HostPort;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
 /// The problems of a host that has failed to join or to start its node.

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.join.JoinAddress;
+import warren.agent.membership.join.JoinAddress;
 import warren.cluster.node.HostPort;
 import warren.control.RefusedException;
 import warren.net.WebSocketUrl;

@@ -19,15 +19,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.container.FakeAttacher;
-import warren.agent.kernel.DockerBridge;
-import warren.agent.kernel.FakeKernel;
+import warren.agent.machine.container.FakeAttacher;
+import warren.agent.machine.kernel.DockerBridge;
+import warren.agent.machine.kernel.FakeKernel;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.control.LeaveRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 import warren.linux.route.Link;
 
 /// Operations on all containers take a few passes and writes, not one for each container.

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.Agent;
-import warren.agent.join.Rejoiner;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.SavedNode;
-import warren.agent.store.StateDirectory;
-import warren.agent.store.StateSamples;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.SavedNode;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.base.store.StateSamples;
+import warren.agent.membership.join.Rejoiner;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.FastCurves;
 import warren.cluster.store.PendingPeer;
@@ -36,7 +36,7 @@ import warren.control.JoinRequest;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
-import warren.control.api.Routes;
+import warren.control.Routes;
 import warren.net.IpPrefix;
 
 /// In-memory agents start from the state of a format 1 cluster. Nodes `a` and `b` hold secret 3 and

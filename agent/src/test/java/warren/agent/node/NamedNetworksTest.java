@@ -27,7 +27,7 @@ import warren.control.DeviceRequest;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
 import warren.control.RefusedException;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Named networks with whole agents in memory, without Docker.
 @ExtendWith(FastCurves.class)

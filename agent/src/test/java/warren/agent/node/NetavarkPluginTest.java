@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
-import warren.agent.api.CniResponse;
+import warren.agent.base.api.CniResponse;
 import warren.control.ContainerStatus;
 import warren.control.NetworkRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// What netavark and Podman write to a plugin, and what they read. The machine is in memory.
 class NetavarkPluginTest extends PluginTest {

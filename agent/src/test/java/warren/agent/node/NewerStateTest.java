@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.Agent;
-import warren.agent.store.StateSamples;
+import warren.agent.base.store.StateSamples;
 import warren.cluster.store.NamesFile;
 import warren.cluster.store.NewerFormatException;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.RefusedException;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// State from a later release is left alone, and every error advises upgrading.
 final class NewerStateTest {

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.Agent;
-import warren.agent.key.KeyRotation;
-import warren.agent.problem.ProblemCode;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.StateDirectory;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.membership.key.KeyRotation;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.HostPort;
@@ -35,9 +35,9 @@ import warren.control.Endpoints;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.RefusedException;
+import warren.control.Routes;
 import warren.control.Status;
 import warren.control.TrustRequest;
-import warren.control.api.Routes;
 
 /// Joining, changing endpoints, restarting and leaving under adverse conditions, in memory.
 @ExtendWith(FastCurves.class)

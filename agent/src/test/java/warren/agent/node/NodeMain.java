@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import warren.agent.Agent;
-import warren.agent.config.AgentConfig;
+import warren.agent.base.config.AgentConfig;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
 import warren.tunnel.RelayProcess;

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.metrics.DeclaredMetrics;
-import warren.agent.metrics.Metric;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.metrics.DeclaredMetrics;
+import warren.agent.machine.metrics.Metric;
 import warren.cluster.node.FastCurves;
 import warren.control.DeviceRequest;
 import warren.control.InviteRequest;
 import warren.control.LeaveRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 @ExtendWith(FastCurves.class)
 class NodeMetricsTest {

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import warren.agent.problem.ProblemCode;
-import warren.agent.store.StateProblems;
-import warren.control.api.Diagnosis;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.base.store.StateProblems;
+import warren.control.Diagnosis;
 
 /// Problems that appear before or while a node starts, for `ProblemTextTest`.
 public final class NodeStartSamples {

@@ -11,16 +11,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.problem.ProblemCode;
-import warren.agent.store.SavedNode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.base.store.SavedNode;
 import warren.cluster.node.Capability;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
+import warren.control.Diagnosis;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
-import warren.control.api.Diagnosis;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 @ExtendWith(FastCurves.class)
 final class OldMemberTest {

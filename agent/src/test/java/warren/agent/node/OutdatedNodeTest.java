@@ -25,7 +25,7 @@ import warren.control.LaggingNode;
 import warren.control.LeaveRequest;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Which node is told to rejoin when two nodes share no cluster secret.
 @ExtendWith(FastCurves.class)

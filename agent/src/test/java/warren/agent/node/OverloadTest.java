@@ -21,8 +21,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.host.Bottleneck;
-import warren.agent.host.MemoryHost;
+import warren.agent.machine.host.Bottleneck;
+import warren.agent.machine.host.MemoryHost;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 
@@ -82,7 +82,7 @@ class OverloadTest {
     @Test
     void lateRepliesSlowDownPathDiscovery() {
         List<String> messages = new ArrayList<>();
-        Logger clock = Logger.getLogger("warren.agent.peer.PathLog");
+        Logger clock = Logger.getLogger("warren.agent.membership.peer.PathLog");
         clock.setLevel(Level.INFO);
         clock.setFilter(line -> !messages.add(line.getMessage()));
         try {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
+import warren.control.Routes;
 import warren.control.TrustRequest;
-import warren.control.api.Routes;
 import warren.net.IpPrefix;
 
 /// What must not wait for the next periodic full pass.

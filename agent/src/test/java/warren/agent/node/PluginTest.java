@@ -7,10 +7,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.attach.Attachments;
-import warren.agent.names.Names;
-import warren.agent.store.RuntimeBackup;
-import warren.agent.store.StateDirectory;
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.naming.names.Names;
+import warren.agent.reconcile.Attachments;
 
 /// A single node in memory, whose agent has had time to settle, for tests of container engine
 /// plugins.

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
 
 /// A proxy's password in an `agent.conf` that every user can read.
 final class PrivateSettingsTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.Agent;
-import warren.agent.host.GossipSocket;
+import warren.agent.machine.host.GossipSocket;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.NodeRecord;
@@ -27,10 +27,10 @@ import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
+import warren.control.Routes;
 import warren.control.Status;
 import warren.control.TrustRequest;
 import warren.control.VersionCount;
-import warren.control.api.Routes;
 import warren.net.IpAddress;
 
 /// What users see of versions, unreadable input and a full node record.

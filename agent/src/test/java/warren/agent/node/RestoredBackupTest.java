@@ -19,13 +19,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import warren.agent.host.MemoryInternet;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.host.MemoryInternet;
 import warren.cluster.node.FastCurves;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
 import warren.control.NodeRequest;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// The only public node returns from a backup that is older than its keys. It cannot dial the
 /// others, which are behind NAT. Whole agents in virtual time.

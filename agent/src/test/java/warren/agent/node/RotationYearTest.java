@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.cluster.node.FastCurves;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// A year of whole agents in memory. The wall clock jumps over the quiet time, so that many keys
 /// fall due at once.

@@ -23,10 +23,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
 import warren.cluster.node.FastCurves;
+import warren.control.ErrorResponse;
 import warren.control.RefusedException;
-import warren.control.api.ErrorResponse;
-import warren.control.api.Route;
-import warren.control.api.Routes;
+import warren.control.Route;
+import warren.control.Routes;
 
 /// Compares the JSON of every route with a snapshot, because programs depend on that JSON. After a
 /// deliberate change, run this test with `-Dwarren.update=true`, and review the snapshot.

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import warren.agent.attach.Attachments;
-import warren.agent.docker.MemoryDocker;
-import warren.agent.firewall.AccessFilters;
-import warren.agent.kernel.NodeNetwork;
-import warren.agent.kernel.Snapshot;
-import warren.agent.store.RuntimeBackup;
-import warren.agent.store.StateDirectory;
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.engine.docker.MemoryDocker;
+import warren.agent.machine.firewall.AccessFilters;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.agent.machine.kernel.Snapshot;
+import warren.agent.reconcile.Attachments;
 import warren.linux.route.Link;
 
 /// A node in memory with Docker and the clients `web`, `backup` and `guest`. Every other container

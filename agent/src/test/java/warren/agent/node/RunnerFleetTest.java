@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import warren.agent.node.Agents.Agent;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// Every minute an ephemeral CI runner joins, starts a container on one isolated network and
 /// vanishes. All nodes are whole agents, in virtual time.

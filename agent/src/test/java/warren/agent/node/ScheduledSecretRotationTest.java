@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.control.NodeRequest;
+import warren.control.Routes;
 import warren.control.SecretStatus;
-import warren.control.api.Routes;
 
 /// Three agents in virtual time. Their turns end 33 seconds after a rotation is due.
 @ExtendWith(FastCurves.class)

@@ -27,23 +27,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.Agent;
-import warren.agent.host.MemoryHost;
-import warren.agent.problem.ProblemCode;
-import warren.agent.store.NodeFiles;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.machine.host.MemoryHost;
 import warren.cluster.node.FastCurves;
 import warren.cluster.secret.ClusterSecret;
+import warren.control.ErrorResponse;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
 import warren.control.Membership;
+import warren.control.Outcome;
 import warren.control.RefusedException;
+import warren.control.Routes;
+import warren.control.SecretFileStatus;
+import warren.control.SecretInitRequest;
 import warren.control.Status;
-import warren.control.api.ErrorResponse;
-import warren.control.api.Outcome;
-import warren.control.api.Routes;
-import warren.control.api.SecretFileStatus;
-import warren.control.api.SecretInitRequest;
 
 /// Clusters that are created with a secret made in advance, as whole agents in virtual time.
 @ExtendWith(FastCurves.class)

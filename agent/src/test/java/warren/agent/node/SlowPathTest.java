@@ -18,13 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.kernel.NodeNetwork;
+import warren.agent.machine.kernel.NodeNetwork;
 import warren.cluster.node.FastCurves;
+import warren.control.Diagnosis;
 import warren.control.DoctorResult;
 import warren.control.NodeRequest;
 import warren.control.PingReport;
-import warren.control.api.Diagnosis;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// `ping`, `doctor` and `status` on slow and narrow paths.
 @ExtendWith(FastCurves.class)

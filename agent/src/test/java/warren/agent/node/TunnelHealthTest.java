@@ -20,8 +20,8 @@ import warren.cluster.node.FastCurves;
 import warren.control.Finding;
 import warren.control.PeerStatus;
 import warren.control.RefusedException;
+import warren.control.Routes;
 import warren.control.WhyRequest;
-import warren.control.api.Routes;
 
 /// What two whole agents report when an agent and its tunnel do not fail together.
 @ExtendWith(FastCurves.class)

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.kernel.FakeKernel;
-import warren.agent.kernel.Kernel;
-import warren.agent.store.NodeFiles;
-import warren.agent.store.StateDirectory;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.machine.kernel.FakeKernel;
+import warren.agent.machine.kernel.Kernel;
 
 class TunnelNameTest {
     @TempDir Path directory;

@@ -21,16 +21,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.container.Availability;
-import warren.agent.container.ContainerNames;
-import warren.agent.container.Readiness;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.Readiness;
 import warren.cluster.node.FastCurves;
+import warren.control.Attempt;
 import warren.control.RefusedException;
+import warren.control.Remedy;
+import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
-import warren.control.api.Attempt;
-import warren.control.api.Remedy;
-import warren.control.api.Routes;
 
 /// What `warren why` advises about a paused or mistyped destination. `web` runs on a.
 @ExtendWith(FastCurves.class)

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.cluster.node.FastCurves;
+import warren.control.Attempt;
+import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
-import warren.control.api.Attempt;
-import warren.control.api.Routes;
 
 /// `warren why` for the right port number with the wrong protocol.
 @ExtendWith(FastCurves.class)

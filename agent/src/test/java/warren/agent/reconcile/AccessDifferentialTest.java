@@ -15,9 +15,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import warren.agent.firewall.AccessFilters;
+import warren.agent.base.config.Settings.FastPathMode;
+import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.reconcile.Flow.End;
-import warren.agent.setting.Settings.FastPathMode;
 
 /// Sends the same connections through a node with and without the fast path, while the clients of
 /// two protected containers gain and lose their access. Both nodes must forward the same packets.

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.base.config.Settings.FastPathMode;
 import warren.agent.reconcile.Flow.End;
-import warren.agent.setting.Settings.FastPathMode;
 import warren.lab.Await;
 
 /// Which traffic of a container with an access rule takes the fast path, and what happens to that

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import warren.agent.kernel.VxlanInterface;
-import warren.agent.setting.Settings.FastPathMode;
+import warren.agent.base.config.Settings.FastPathMode;
+import warren.agent.machine.kernel.VxlanInterface;
 import warren.control.FastPathStatus;
 import warren.lab.Await;
 

@@ -19,9 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.kernel.ByteCounts;
+import warren.agent.base.config.Settings.FastPathMode;
+import warren.agent.machine.kernel.ByteCounts;
 import warren.agent.reconcile.FastPathDifferentialTest.Lan;
-import warren.agent.setting.Settings.FastPathMode;
 
 /// When the fast path runs, and what it leaves in a real kernel.
 @Tag("root")

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import warren.agent.host.Stubs;
-import warren.agent.kernel.Change;
-import warren.agent.kernel.DesiredState;
-import warren.agent.kernel.FakeKernel;
-import warren.agent.kernel.Kernel;
+import warren.agent.machine.host.Stubs;
+import warren.agent.machine.kernel.Change;
+import warren.agent.machine.kernel.DesiredState;
+import warren.agent.machine.kernel.FakeKernel;
+import warren.agent.machine.kernel.Kernel;
 import warren.linux.sysctl.LinkSetting;
 
 class KernelComparisonTest {

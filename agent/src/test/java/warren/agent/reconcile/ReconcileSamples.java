@@ -3,9 +3,9 @@ package warren.agent.reconcile;
 
 import java.io.IOException;
 import java.util.List;
-import warren.agent.firewall.NftFeature;
-import warren.agent.map.LocalNetworks;
-import warren.control.api.Diagnosis;
+import warren.agent.machine.firewall.NftFeature;
+import warren.agent.membership.map.LocalNetworks;
+import warren.control.Diagnosis;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import warren.control.NodeStatus;
 import warren.control.PeerStatus;
-import warren.control.api.Routes;
+import warren.control.Routes;
 
 /// The demo's script: the steps in order, and the text for each. Confined to one thread.
 final class Demo {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import warren.control.api.AgentClient;
-import warren.control.api.Routes;
+import warren.control.AgentClient;
+import warren.control.Routes;
 
 /// One node: a network namespace, a mount namespace with the private directories, and the agent in
 /// them. Confined to the demo's thread.

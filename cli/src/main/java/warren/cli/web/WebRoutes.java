@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import warren.control.AgentClient;
 import warren.control.MatrixRequest;
 import warren.control.Message;
 import warren.control.NodeStatus;
+import warren.control.Routes;
 import warren.control.WhyRequest;
-import warren.control.api.AgentClient;
-import warren.control.api.Routes;
 
 /// The page's files, and the read-only agent calls that it may make. Thread-safe.
 final class WebRoutes {

@@ -16,8 +16,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import warren.control.AgentClient;
 import warren.control.NodeStatus;
-import warren.control.api.AgentClient;
 import warren.net.IpPrefix;
 import warren.net.limit.ConnectionLimit;
 

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import warren.control.AgentClient;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
+import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
-import warren.control.api.AgentClient;
-import warren.control.api.Diagnosis;
-import warren.control.api.Routes;
 import warren.lab.LabException;
 
 /// Sends traffic between the applications of a testbed, and asks its agents.

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import warren.control.Diagnosis;
 import warren.control.DoctorResult;
 import warren.control.Explanation;
 import warren.control.Finding;
-import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
+import warren.control.Remedy;
 
 final class JudgesTest {
     private static final Flow FLOW = Worlds.flow(Worlds.lan(""), "a", "b");

@@ -2,8 +2,8 @@
 package warren.systemtest.explore;
 
 import java.util.List;
+import warren.control.Attempt;
 import warren.control.WhyRequest;
-import warren.control.api.Attempt;
 
 /// The two sides that [WhyJudge] compares: real traffic and `why`. Thread-safe.
 interface Probes {

@@ -4,7 +4,7 @@ package warren.systemtest.explore;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
-import warren.control.api.Attempt.Outcome;
+import warren.control.Attempt.Outcome;
 
 /// Decides which outcomes of `why` describe a connection that was observed. The traffic decides
 /// whether the connection works, and the model only decides between the causes of a failure. Pure.

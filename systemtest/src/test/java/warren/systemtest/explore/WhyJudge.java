@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import warren.control.Attempt;
 import warren.control.WhyRequest;
-import warren.control.api.Attempt;
 import warren.lab.LabException;
 
 /// Compares the verdict of `why` with real traffic, for every ordered pair and every [Port]. A

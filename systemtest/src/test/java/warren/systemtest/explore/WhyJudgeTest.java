@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.control.Attempt;
+import warren.control.Attempt.Outcome;
 import warren.control.WhyRequest;
-import warren.control.api.Attempt;
-import warren.control.api.Attempt.Outcome;
 
 final class WhyJudgeTest {
     private static final String REPLICAS = "attach birch d service=web; attach cedar e service=web";

@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import warren.agent.firewall.NftFeature;
-import warren.agent.firewall.PacketFilter;
-import warren.agent.firewall.RulesetProblems;
-import warren.agent.problem.CheckResult;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.CheckResult;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.firewall.NftFeature;
+import warren.agent.machine.firewall.PacketFilter;
+import warren.agent.machine.firewall.RulesetProblems;
 import warren.control.CheckLine;
+import warren.control.Diagnosis;
 import warren.control.DoctorResult;
-import warren.control.api.Diagnosis;
 
 /// Collects the output of `warren doctor`.
 public final class DoctorReport {

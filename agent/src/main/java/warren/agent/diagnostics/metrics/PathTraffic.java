@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.status.PeerSummary;
-import warren.agent.kernel.ByteCounts;
+import warren.agent.machine.kernel.ByteCounts;
 import warren.cluster.node.NodeId;
 import warren.net.PeerState;
 

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import warren.agent.diagnostics.status.PeerSummary;
-import warren.agent.metrics.Metric;
-import warren.agent.metrics.Scrape;
+import warren.agent.machine.metrics.Metric;
+import warren.agent.machine.metrics.Scrape;
 import warren.net.IpPrefix;
 import warren.net.PeerState;
 

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Host;
+import warren.agent.machine.host.Host;
 
 /// The result of work on another thread. Not a `Future`: waiting uses the host's clock, which may
 /// be simulated.

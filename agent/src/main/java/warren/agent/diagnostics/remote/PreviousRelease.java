@@ -2,7 +2,7 @@
 package warren.agent.diagnostics.remote;
 
 import warren.control.PathSide;
-import warren.control.api.WhyRefusal;
+import warren.control.WhyRefusal;
 
 /// Reads the facts that agents of version 0.3.0 send only as text. The texts here are those of that
 /// version, so they do not follow changes to today's messages.

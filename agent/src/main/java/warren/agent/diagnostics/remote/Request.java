@@ -4,8 +4,10 @@ package warren.agent.diagnostics.remote;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import warren.agent.container.Ports;
+import warren.agent.machine.container.Ports;
 import warren.cluster.node.NodeId;
+import warren.control.CancelledInvitation;
+import warren.control.CheckResponse;
 import warren.control.ContainerRule;
 import warren.control.ContainerStatus;
 import warren.control.MalformedJsonException;
@@ -16,11 +18,9 @@ import warren.control.MemberQuestion.Ask;
 import warren.control.Message;
 import warren.control.PathSide;
 import warren.control.PingReport;
-import warren.control.api.CancelledInvitation;
-import warren.control.api.CheckResponse;
-import warren.control.api.Placement;
-import warren.control.api.PortReport;
-import warren.control.api.Route;
+import warren.control.Placement;
+import warren.control.PortReport;
+import warren.control.Route;
 import warren.net.IpAddress;
 
 /// A diagnostic request to another agent, whose response is an `R`. No request changes any state.

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import warren.agent.host.Host;
+import warren.agent.machine.host.Host;
 import warren.net.IpAddress;
 
 /// Limits how many requests of other members are handled at once. Further requests wait in the

@@ -4,8 +4,8 @@ package warren.agent.diagnostics.remote;
 import org.jspecify.annotations.Nullable;
 import warren.control.MalformedJsonException;
 import warren.control.Message;
+import warren.control.WhyRefusal;
 import warren.control.WhyResult;
-import warren.control.api.WhyRefusal;
 
 /// The response to [Request.Why], which is either a result or a refusal.
 public record WhyResponse(@Nullable WhyResult result, @Nullable WhyRefusal refusal) {

@@ -3,11 +3,11 @@ package warren.agent.diagnostics.status;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.agent.map.NetworkMap;
-import warren.agent.member.MembersView;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.member.MembersView;
 import warren.cluster.node.ContainerNetwork;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 
 /// Reports the networks in which few addresses are left for nodes to claim. Thread-safe.
 public final class AddressShortage {

@@ -2,9 +2,9 @@
 package warren.agent.diagnostics.status;
 
 import org.jspecify.annotations.Nullable;
-import warren.agent.problem.ProblemCode;
-import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
+import warren.agent.base.problem.ProblemCode;
+import warren.control.Diagnosis;
+import warren.control.Remedy;
 
 /// One row of the table in [PeerCause]. Immutable.
 ///

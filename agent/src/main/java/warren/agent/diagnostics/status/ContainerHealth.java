@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import warren.agent.container.Attacher;
-import warren.agent.container.Container;
-import warren.agent.container.LinkFault;
-import warren.agent.host.Host;
-import warren.agent.map.LiveMap;
-import warren.agent.problem.ProblemCode;
-import warren.control.api.Diagnosis;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.container.Attacher;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.LinkFault;
+import warren.agent.machine.host.Host;
+import warren.agent.membership.map.LiveMap;
+import warren.control.Diagnosis;
 
 /// Reports the containers that have a [LinkFault]. The host gets no events about addresses and
 /// routes inside containers, so this inspects them when a report is requested. An idle agent does

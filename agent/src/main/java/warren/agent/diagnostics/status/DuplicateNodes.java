@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import warren.agent.member.MembersView;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.membership.member.MembersView;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 
 /// Finds nodes that are easily confused, and describes them in findings for `status`. Pure.
 public final class DuplicateNodes {

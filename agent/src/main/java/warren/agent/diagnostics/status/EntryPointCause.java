@@ -3,13 +3,13 @@ package warren.agent.diagnostics.status;
 
 import java.util.List;
 import java.util.Optional;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
-import warren.agent.kernel.HostNetwork;
-import warren.agent.map.NetworkMap;
-import warren.agent.problem.ProblemCode;
-import warren.agent.websocket.EntryFailure;
+import warren.agent.machine.kernel.HostNetwork;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.websocket.EntryFailure;
 import warren.cluster.node.Member;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 import warren.paths.SelectedPath;
 
 /// Decides whether a failed WebSocket connection explains why a peer does not answer. Pure.

@@ -16,17 +16,17 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.feature.NodeCore;
-import warren.agent.host.Host;
-import warren.agent.map.LiveMap;
-import warren.agent.map.NetworkMap;
-import warren.agent.member.GossipLoop;
-import warren.agent.peer.PathLoop;
-import warren.agent.websocket.EntryFailure;
+import warren.agent.machine.host.Host;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.member.GossipLoop;
+import warren.agent.membership.peer.PathLoop;
+import warren.agent.membership.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 import warren.paths.SelectedPath;
 
 /// Runs the local checks, and tests the peers that do not answer. A healthy node sends nothing for

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import warren.agent.problem.CheckResult;
-import warren.agent.problem.ProblemCode;
-import warren.agent.websocket.EntryFailure;
+import warren.agent.base.problem.CheckResult;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.membership.websocket.EntryFailure;
 import warren.cluster.node.NodeId;
+import warren.control.Diagnosis;
 import warren.control.PeerCount;
-import warren.control.api.Diagnosis;
 
 /// This node's health at one moment. Pure.
 ///

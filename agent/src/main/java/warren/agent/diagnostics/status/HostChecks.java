@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import warren.agent.feature.Check;
-import warren.agent.feature.NodeCore;
-import warren.agent.feature.Registry;
-import warren.agent.problem.CheckResult;
-import warren.agent.websocket.EntryFailure;
-import warren.control.api.Diagnosis;
+import warren.agent.base.problem.CheckResult;
+import warren.agent.membership.feature.Check;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.feature.Registry;
+import warren.agent.membership.websocket.EntryFailure;
+import warren.control.Diagnosis;
 
 /// Groups the findings that features report about this host into one result per [Check].
 /// Thread-safe.

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import warren.agent.map.NetworkMap;
+import warren.agent.membership.map.NetworkMap;
 import warren.cluster.address.Coverage;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;

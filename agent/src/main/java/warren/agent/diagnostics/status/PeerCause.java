@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.status;
 
+import static warren.agent.base.problem.ProblemCode.ENDPOINT_UNRESOLVED;
+import static warren.agent.base.problem.ProblemCode.FIREWALL_DROPS_GOSSIP;
+import static warren.agent.base.problem.ProblemCode.GOSSIP_NOT_LISTENING;
+import static warren.agent.base.problem.ProblemCode.NO_RELAY;
+import static warren.agent.base.problem.ProblemCode.NO_UNDERLAY_ROUTE;
+import static warren.agent.base.problem.ProblemCode.PACKET_LOSS;
+import static warren.agent.base.problem.ProblemCode.PEER_AGENT_DOWN;
+import static warren.agent.base.problem.ProblemCode.PEER_LEFT;
+import static warren.agent.base.problem.ProblemCode.PEER_REPLACED;
+import static warren.agent.base.problem.ProblemCode.PEER_UNREACHABLE;
+import static warren.agent.base.problem.ProblemCode.ROUTE_CONFLICT;
+import static warren.agent.base.problem.ProblemCode.SECRET_MISMATCH;
+import static warren.agent.base.problem.ProblemCode.TUNNEL_FILTERED;
+import static warren.agent.base.problem.ProblemCode.UDP_BLOCKED;
 import static warren.agent.diagnostics.status.CauseRow.when;
-import static warren.agent.problem.ProblemCode.ENDPOINT_UNRESOLVED;
-import static warren.agent.problem.ProblemCode.FIREWALL_DROPS_GOSSIP;
-import static warren.agent.problem.ProblemCode.GOSSIP_NOT_LISTENING;
-import static warren.agent.problem.ProblemCode.NO_RELAY;
-import static warren.agent.problem.ProblemCode.NO_UNDERLAY_ROUTE;
-import static warren.agent.problem.ProblemCode.PACKET_LOSS;
-import static warren.agent.problem.ProblemCode.PEER_AGENT_DOWN;
-import static warren.agent.problem.ProblemCode.PEER_LEFT;
-import static warren.agent.problem.ProblemCode.PEER_REPLACED;
-import static warren.agent.problem.ProblemCode.PEER_UNREACHABLE;
-import static warren.agent.problem.ProblemCode.ROUTE_CONFLICT;
-import static warren.agent.problem.ProblemCode.SECRET_MISMATCH;
-import static warren.agent.problem.ProblemCode.TUNNEL_FILTERED;
-import static warren.agent.problem.ProblemCode.UDP_BLOCKED;
 
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -27,14 +27,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
-import warren.agent.problem.ProblemCode;
-import warren.agent.websocket.EntryFailure;
+import warren.agent.membership.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
-import warren.control.api.Diagnosis;
-import warren.control.api.Remedy;
+import warren.control.Diagnosis;
+import warren.control.Remedy;
 import warren.control.text.ShellText;
 import warren.tunnel.relay.RelayOptions;
 

@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.Diagnosis;
 import warren.control.PathSide;
-import warren.control.api.Diagnosis;
 
 /// The result of testing the path to a peer.
 ///

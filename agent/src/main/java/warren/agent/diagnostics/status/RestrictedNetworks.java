@@ -3,7 +3,7 @@ package warren.agent.diagnostics.status;
 
 import java.util.ArrayList;
 import java.util.List;
-import warren.agent.map.NetworkMap;
+import warren.agent.membership.map.NetworkMap;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeContent;
 import warren.net.IpAddress;

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import warren.agent.feature.Check;
-import warren.agent.feature.Feature;
-import warren.agent.feature.Registry;
-import warren.agent.host.Host;
-import warren.agent.kernel.Kernel;
-import warren.agent.kernel.RouteChecks;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.kernel.Kernel;
+import warren.agent.machine.kernel.RouteChecks;
+import warren.agent.membership.feature.Check;
+import warren.agent.membership.feature.Feature;
+import warren.agent.membership.feature.Registry;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.NodeAddress;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 
 /// Keeps the result of [RouteChecks] until the kernel reports a change, because those checks read
 /// several routes per member. Thread-safe.

@@ -3,10 +3,10 @@ package warren.agent.diagnostics.status;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import warren.agent.kernel.Kernel;
-import warren.agent.kernel.Snapshot;
-import warren.agent.problem.ProblemCode;
-import warren.control.api.Diagnosis;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.kernel.Kernel;
+import warren.agent.machine.kernel.Snapshot;
+import warren.control.Diagnosis;
 import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.net.IpAddress;

@@ -3,8 +3,8 @@ package warren.agent.diagnostics.status;
 
 import java.util.List;
 import java.util.stream.Stream;
-import warren.agent.problem.ProblemCode;
-import warren.control.api.Diagnosis;
+import warren.agent.base.problem.ProblemCode;
+import warren.control.Diagnosis;
 import warren.control.text.NameList;
 
 /// Interprets drops at the tunnel's port while peers answer. The counters do not tell whose packets

@@ -9,15 +9,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.map.NetworkMap;
-import warren.agent.problem.ProblemCode;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.membership.map.NetworkMap;
 import warren.cluster.gossip.Unreadable;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.Diagnosis;
 import warren.control.VersionCount;
-import warren.control.api.Diagnosis;
 import warren.control.text.ShellText;
 
 /// Describes the releases in a cluster, and input that this release cannot read.

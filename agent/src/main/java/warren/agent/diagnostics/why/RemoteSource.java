@@ -6,14 +6,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import warren.agent.container.Ports;
 import warren.agent.diagnostics.remote.PreviousRelease;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.remote.WhyResponse;
+import warren.agent.diagnostics.why.decide.WhyReport;
+import warren.agent.diagnostics.why.observe.Inspection;
+import warren.agent.diagnostics.why.observe.Observation;
+import warren.agent.diagnostics.why.observe.PortChecks;
+import warren.agent.diagnostics.why.resolve.ConnectionResolver;
+import warren.agent.diagnostics.why.resolve.Destinations;
+import warren.agent.diagnostics.why.resolve.Service;
+import warren.agent.diagnostics.why.resolve.Target;
+import warren.agent.diagnostics.why.resolve.TargetResolver;
+import warren.agent.machine.container.Ports;
 import warren.cluster.node.Member;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
-import warren.control.api.Diagnosis;
-import warren.control.api.WhyRefusal;
+import warren.control.WhyRefusal;
 
 /// Asks another node to try the connections of its container. If that node is silent, the result is
 /// a prediction. Thread-safe.

@@ -4,7 +4,7 @@ package warren.agent.diagnostics.doctor;
 import java.time.Duration;
 import java.util.List;
 import warren.cluster.node.HostPort;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 import warren.net.WebSocketUrl;
 import warren.websocket.DialException;
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.problem.CheckResult;
+import warren.agent.base.problem.CheckResult;
 import warren.control.CheckLine;
 import warren.net.WebSocketUrl;
 import warren.websocket.DialException;

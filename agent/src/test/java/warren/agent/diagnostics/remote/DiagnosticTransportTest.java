@@ -14,12 +14,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.host.AgentSocket;
-import warren.agent.host.DiagnosticDatagram;
-import warren.agent.host.GossipSocket;
-import warren.agent.host.Host;
-import warren.agent.host.Loop;
-import warren.agent.host.Stubs;
+import warren.agent.machine.host.AgentSocket;
+import warren.agent.machine.host.DiagnosticDatagram;
+import warren.agent.machine.host.GossipSocket;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.host.Loop;
+import warren.agent.machine.host.Stubs;
 import warren.control.MemberQuestion;
 import warren.net.IpAddress;
 

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import warren.agent.container.Ports;
+import warren.agent.machine.container.Ports;
 import warren.cluster.node.NodeId;
 import warren.control.MalformedJsonException;
 import warren.control.MemberQuestion;
-import warren.control.api.WhyRefusal;
+import warren.control.WhyRefusal;
 import warren.net.IpAddress;
 
 final class RequestTest {

@@ -17,18 +17,18 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.problem.CheckResult;
-import warren.agent.problem.ProblemCode;
-import warren.agent.store.TestNodes;
-import warren.agent.websocket.EntryFailure;
+import warren.agent.base.problem.CheckResult;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.base.store.TestNodes;
+import warren.agent.membership.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.Diagnosis;
 import warren.control.PathSide;
 import warren.control.PeerCount;
-import warren.control.api.Diagnosis;
 import warren.paths.Contact;
 
 class HealthReportTest {

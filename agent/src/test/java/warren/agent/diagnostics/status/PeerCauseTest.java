@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 
 /// The table gives only advice that the facts leave possible.
 final class PeerCauseTest {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import warren.agent.store.TestNodes;
+import warren.agent.base.store.TestNodes;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;

@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import warren.agent.member.MembersView;
-import warren.agent.store.SavedNode;
-import warren.agent.store.TestNodes;
+import warren.agent.base.store.SavedNode;
+import warren.agent.base.store.TestNodes;
+import warren.agent.membership.member.MembersView;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
-import warren.control.api.Diagnosis;
+import warren.control.Diagnosis;
 import warren.net.IpPrefix;
 
 class TrustMismatchesTest {

@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/// Runs the WireGuard interface for this node's devices, and implements `warren device`.
-@NullMarked
-package warren.agent.device.gateway;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why.resolve;
+
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.dns.ResolverFiles;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.naming.names.Names;
+import warren.cluster.node.NamedAddress;
+import warren.control.Diagnosis;
+import warren.control.RefusedException;
+import warren.control.Remedy;
+import warren.control.text.NameText;
+import warren.net.IpAddress;
+
+/// Decides where a name leads for one source, and explains a name that leads nowhere. Thread-safe.
+public final class ConnectionResolver {
+    private static final String REMOVE_HOSTS_ENTRY =
+            "remove that entry (`--add-host`, or `extra_hosts` in Compose), so that DNS resolves the name";
+
+    private final LiveMap map;
+    private final Names names;
+    private final TargetResolver targets;
+    private final Function<String, ResolverFiles> files;
+    private final ConnectionPlanner planner;
+    private final DnsLookup dns;
+
+    /// @param files finds the files of a container on this node, by its name
+    public ConnectionResolver(
+            LiveMap map,
+            Names names,
+            TargetResolver targets,
+            DiagnosticClient client,
+            Function<String, ResolverFiles> files) {
+        this.map = map;
+        this.names = names;
+        this.targets = targets;
+        this.files = files;
+        this.planner = new ConnectionPlanner(map, names, targets, client);
+        this.dns = new DnsLookup(names, targets, planner);
+    }
+
+    public Names names() {
+        return names;
+    }
+
+    public TargetResolver targets() {
+        return targets;
+    }
+
+    /// A name that the source cannot resolve is looked up on all networks, so that the report can
+    /// name the networks of both ends.
+    ///
+    /// @throws RefusedException if the name is unknown there too
+    public Destinations resolve(Target source, Service service) throws RefusedException {
+        Destinations seen = inSource(source, service);
+        if (seen != null) {
+            return seen;
+        }
+        String stable = source.isNode() ? null : service.stable();
+        if (stable != null) {
+            return withoutReplicas(source, service, stable);
+        }
+        String wanted = service.name();
+        List<Target> found = targets.find(wanted);
+        if (found.isEmpty()) {
+            return onOtherNetwork(source, service);
+        }
+        // Between nodes, and without a port, an underlay address is just a name for its node.
+        boolean underlay =
+                TargetResolver.parse(wanted) != null && found.getFirst().address() == null;
+        return underlay && !(source.isNode() && service.ports().first() == 0)
+                ? Destinations.outside(
+                        "%s is the address of %2$s on its own network, whereas the name %2$s leads through Warren"
+                                .formatted(wanted, found.getFirst().name()))
+                : withNodeName(planner.connections(source, found, service), service);
+    }
+
+    /// For a stable name that leads to no replica. Replicas on other networks explain why.
+    ///
+    /// @throws RefusedException if there are none
+    private Destinations withoutReplicas(Target source, Service service, String name)
+            throws RefusedException {
+        List<Connection> isolated = planner.isolated(source, targets.find(name), service);
+        if (isolated.isEmpty()) {
+            throw Diagnosis.of(
+                            TargetResolver.UNKNOWN_NAME,
+                            "the service "
+                                    + name
+                                    + " has no running replica, so its stable address refuses connections")
+                    .fix("start the service, or check its name with `warren containers`")
+                    .refusal();
+        }
+        return new Destinations(isolated, null, List.of());
+    }
+
+    /// For `NAME.NETWORK`, if the source is not on that network.
+    ///
+    /// @throws RefusedException for any other name
+    private Destinations onOtherNetwork(Target source, Service service) throws RefusedException {
+        String wanted = service.name();
+        String plain = NameText.plain(wanted);
+        List<Target> found = DnsQuery.isName(plain) ? targets.findQualified(plain) : List.of();
+        List<Connection> isolated = planner.isolated(source, found, service);
+        if (isolated.isEmpty()) {
+            throw service.isLocalhost()
+                    ? TargetResolver.loopback(wanted, source.name()).refusal()
+                    : targets.notFound(wanted);
+        }
+        return new Destinations(isolated, null, List.of());
+    }
+
+    /// The full name of a node is in DNS too, for the containers on the default network.
+    private Destinations withNodeName(List<Connection> connections, Service service) {
+        String name = NamedAddress.ofTitle(NameText.plain(service.name()));
+        List<IpAddress> nodes = names.viewOf(List.of()).nodes(name);
+        boolean inDns =
+                service.isFullName()
+                        && DnsQuery.isName(name)
+                        && connections.stream()
+                                .allMatch(
+                                        it ->
+                                                it.isolation() == null
+                                                        && nodes.contains(it.address()));
+        return new Destinations(connections, inDns ? name + "." + Names.DOMAIN : null, List.of());
+    }
+
+    /// Resolves a name as the source would: first in its `/etc/hosts`, and then in DNS. Null if
+    /// neither has the name.
+    public @Nullable Destinations inSource(Target source, Service service) throws RefusedException {
+        String wanted = service.name();
+        IpAddress pinned = filesOf(source).lookUp(wanted);
+        if (pinned == null) {
+            return source.isNode() ? null : dns.resolve(source, service);
+        }
+        String note =
+                "/etc/hosts in %s gives %s the address %s".formatted(source.name(), wanted, pinned);
+        if (pinned.toInetAddress().isLoopbackAddress()) {
+            Diagnosis advice = TargetResolver.loopback(wanted, source.name());
+            return new Destinations(
+                    List.of(),
+                    null,
+                    List.of(note, advice.summary(), Remedy.join(advice.remedies())));
+        }
+        IpAddress ipv4 = map.get().ipv4(pinned);
+        if (ipv4 == null || !map.get().cluster().network().prefix().contains(ipv4)) {
+            return Destinations.outside(note);
+        }
+        if (map.get().owner(pinned) == null) {
+            return new Destinations(
+                    List.of(), null, List.of(note + ", which no node owns", REMOVE_HOSTS_ENTRY));
+        }
+        List<Target> found = targets.find(pinned.toString());
+        return new Destinations(
+                planner.connections(source, found, service),
+                null,
+                found.getFirst().isNameless()
+                        ? List.of(note, "if the address is outdated, " + REMOVE_HOSTS_ENTRY)
+                        : List.of(note));
+    }
+
+    public ResolverFiles filesOf(Target source) {
+        return source.isNode() || source.node() != null
+                ? ResolverFiles.UNKNOWN
+                : files.apply(source.name());
+    }
+}

@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package warren.agent.discovery;
-
-import warren.cluster.node.NodeId;
-
-/// Identifies a shared container. Cloned hosts have containers with the same ID.
-///
-/// @param id Docker's short ID
-record ContainerKey(NodeId node, String id) {}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.engine.docker;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import warren.agent.engine.docker.DockerContainer.Endpoint;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ContainerNames;
+
+/// Derives the DNS names of Warren endpoints from a snapshot of this host's containers.
+final class DockerNames {
+    private record Member(DockerContainer container, Endpoint endpoint) {}
+
+    private final Set<String> warrenKeys;
+
+    /// The members of each non-Warren network, by network name.
+    private final Map<String, List<Member>> members = new HashMap<>();
+
+    /// The containers of each Compose project's services, including stopped ones.
+    private final Map<String, List<DockerContainer>> projects = new HashMap<>();
+
+    /// @param warrenKeys the keys of the endpoints that are on Warren networks
+    DockerNames(Collection<DockerContainer> containers, Set<String> warrenKeys) {
+        this.warrenKeys = warrenKeys;
+        for (DockerContainer container : containers) {
+            if (!container.labels().service().isEmpty()) {
+                projects.computeIfAbsent(container.labels().project(), _ -> new ArrayList<>())
+                        .add(container);
+            }
+            for (Endpoint endpoint : container.endpoints()) {
+                if (!isWarren(endpoint)) {
+                    members.computeIfAbsent(endpoint.network(), _ -> new ArrayList<>())
+                            .add(new Member(container, endpoint));
+                }
+            }
+        }
+    }
+
+    /// The names of a container's Warren endpoints, by key.
+    Map<String, ContainerNames> of(
+            DockerContainer container, Function<String, Availability> availabilityByKey) {
+        Map<String, ContainerNames> names = new HashMap<>();
+        ComposeProject project = project(container);
+        for (Endpoint endpoint : container.endpoints()) {
+            if (isWarren(endpoint)) {
+                names.put(
+                        endpoint.key(),
+                        new ContainerNames(
+                                container.name(),
+                                endpoint.names().subList(1, endpoint.names().size()),
+                                endpoint.network(),
+                                availabilityByKey.apply(endpoint.key()),
+                                endpoint.links(),
+                                engineNames(container),
+                                project));
+            }
+        }
+        return names;
+    }
+
+    private ComposeProject project(DockerContainer client) {
+        DockerLabels labels = client.labels();
+        if (labels.project().isEmpty()) {
+            return ComposeProject.NONE;
+        }
+        List<String> bridges =
+                client.endpoints().stream()
+                        .filter(it -> !isWarren(it))
+                        .map(Endpoint::network)
+                        .toList();
+        Set<String> neighbours = new HashSet<>();
+        Set<String> distant = new HashSet<>();
+        for (DockerContainer each : projects.getOrDefault(labels.project(), List.of())) {
+            Set<String> group =
+                    Collections.disjoint(each.networks(), bridges) ? distant : neighbours;
+            group.add(each.labels().service().toLowerCase(Locale.ROOT));
+        }
+        distant.removeAll(neighbours);
+        return new ComposeProject(
+                labels.project().toLowerCase(Locale.ROOT),
+                labels.service().toLowerCase(Locale.ROOT),
+                neighbours,
+                distant,
+                !bridges.isEmpty());
+    }
+
+    /// The names that a client must look up in Docker's resolver. Omits names of the form
+    /// `NAME.NETWORK`: Docker too prefers a container with exactly that name, and Warren's resolver
+    /// forwards the query if no such container exists.
+    private Set<String> engineNames(DockerContainer client) {
+        Set<String> networks = new HashSet<>();
+        Set<String> warrenLinks = new HashSet<>();
+        for (Endpoint endpoint : client.endpoints()) {
+            if (isWarren(endpoint)) {
+                networks.add(endpoint.network());
+                warrenLinks.addAll(endpoint.links().keySet());
+            }
+        }
+        Set<String> names = new HashSet<>();
+        for (Endpoint endpoint : client.endpoints()) {
+            endpoint.links().keySet().stream()
+                    .filter(alias -> !warrenLinks.contains(alias))
+                    .forEach(names::add);
+            for (Member member : members.getOrDefault(endpoint.network(), List.of())) {
+                Set<String> shared =
+                        member.container().endpoints().stream()
+                                .filter(it -> networks.contains(it.network()))
+                                .flatMap(DockerNames::lowerCase)
+                                .collect(Collectors.toSet());
+                lowerCase(member.endpoint())
+                        .filter(name -> !shared.contains(name))
+                        .forEach(names::add);
+            }
+        }
+        return names;
+    }
+
+    private static Stream<String> lowerCase(Endpoint endpoint) {
+        return endpoint.names().stream().map(name -> name.toLowerCase(Locale.ROOT));
+    }
+
+    private boolean isWarren(Endpoint endpoint) {
+        return warrenKeys.contains(endpoint.key());
+    }
+}

@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package warren.agent.feature;
-
-/// A part of a node that has its own API routes, findings or metrics. `NodeComponents` lists
-/// all features.
-public interface Feature {
-    /// Called once, before the node starts.
-    void register(Registry registry);
-}

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/// The node's packet filtering: Warren's own nftables table, and the rules that let the overlay
-/// network through the host's firewall. [warren.agent.firewall.PacketFilter] is the entry point.
-@NullMarked
-package warren.agent.firewall;
-
-import org.jspecify.annotations.NullMarked;

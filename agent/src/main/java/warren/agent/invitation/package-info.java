@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/// Issues, stores and redeems invitations.
-@NullMarked
-package warren.agent.invitation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/// The join exchange: serving it, dialling it, and repeating it to recover a missed secret.
-@NullMarked
-package warren.agent.join;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.container;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.base.store.StateFile;
+import warren.linux.namespace.NamespaceId;
+import warren.net.IpAddress;
+
+/// `containers.json`: the attached containers, so that a restarted agent can adopt them. Each entry
+/// repeats the container's rule, in case the [RuleFile] is lost.
+public final class ContainerFile {
+    private ContainerFile() {}
+
+    public static List<Container> load(StateDirectory directory) throws IOException {
+        return directory.read(NodeFiles.CONTAINERS, ContainerFile::parse, List.of());
+    }
+
+    /// @throws IllegalArgumentException saying what is wrong
+    static List<Container> parse(byte[] file) {
+        return StateFile.parseJson(file, ContainerFile::containers);
+    }
+
+    private static List<Container> containers(JsonNode all) {
+        if (!all.isArray()) { // an empty file too: reading it as none would free addresses
+            throw new IllegalArgumentException("not a list of containers");
+        }
+        return all.valueStream().map(ContainerFile::container).toList();
+    }
+
+    static byte[] encode(Collection<Container> containers) {
+        ArrayNode all = JsonMapper.shared().createArrayNode();
+        for (Container container : containers) {
+            ObjectNode tree =
+                    all.addObject()
+                            .put("name", container.name())
+                            .put("netns", container.netns().toString())
+                            .put("address", container.address().toString())
+                            .put("interface", container.interfaceName());
+            write(container.names(), tree);
+            AccessRule rule = container.rule();
+            if (container.rulePending()) {
+                tree.put("rulePending", true);
+            } else if (rule != null) {
+                tree.put("allow", rule.toString());
+            }
+            NamespaceId namespace = container.namespace();
+            if (namespace != null) {
+                tree.put("device", namespace.device()).put("inode", namespace.inode());
+            }
+        }
+        return JsonMapper.shared().writeValueAsBytes(all);
+    }
+
+    private static void write(ContainerNames names, ObjectNode tree) {
+        tree.put("title", names.title()).put("network", names.network());
+        write(names.availability(), tree);
+        names.aliases().forEach(tree.putArray("aliases")::add);
+        names.links().forEach(tree.putObject("links")::put);
+        names.engineNames().forEach(tree.putArray("engineNames")::add);
+        ComposeProject project = names.project();
+        if (!project.equals(ComposeProject.NONE)) {
+            ObjectNode compose =
+                    tree.putObject("compose")
+                            .put("project", project.name())
+                            .put("service", project.service());
+            project.neighbours().forEach(compose.putArray("neighbours")::add);
+            if (project.isOnBridge()) { // the file says so by having this array
+                project.distant().forEach(compose.putArray("distant")::add);
+            }
+        }
+    }
+
+    private static ContainerNames names(JsonNode tree, String name) {
+        Map<String, String> links = new HashMap<>();
+        tree.path("links").forEachEntry((alias, target) -> links.put(alias, target.stringValue()));
+        return new ContainerNames(
+                tree.path("title").stringValue(name),
+                strings(tree.path("aliases")),
+                tree.path("network").stringValue(""),
+                availability(tree),
+                links,
+                Set.copyOf(strings(tree.path("engineNames"))),
+                new ComposeProject(
+                        tree.at("/compose/project").stringValue(""),
+                        tree.at("/compose/service").stringValue(""),
+                        Set.copyOf(strings(tree.at("/compose/neighbours"))),
+                        Set.copyOf(strings(tree.at("/compose/distant"))),
+                        tree.at("/compose/distant").isArray()));
+    }
+
+    private static void write(Availability availability, ObjectNode tree) {
+        tree.put("healthy", availability.healthy())
+                .put("readiness", availability.readiness().label());
+        if (availability.checked()) {
+            tree.put("checked", true);
+        }
+        for (Share share : availability.shares()) {
+            tree.withArray("shares")
+                    .addObject()
+                    .put("id", share.id())
+                    .put("hash", share.hash())
+                    .put("readiness", share.readiness().label());
+        }
+    }
+
+    private static Availability availability(JsonNode tree) {
+        boolean healthy = tree.path("healthy").booleanValue(true);
+        return new Availability(
+                healthy,
+                Readiness.parse(
+                        tree.path("readiness").stringValue(""),
+                        healthy ? Readiness.READY : Readiness.UNHEALTHY),
+                tree.path("shares").valueStream().map(ContainerFile::share).toList(),
+                tree.path("checked").booleanValue(false));
+    }
+
+    private static Share share(JsonNode tree) {
+        String id = tree.required("id").stringValue("");
+        if (!id.matches("[0-9a-f]{" + Share.ID_LENGTH + "}")) {
+            throw new IllegalArgumentException("invalid ID of a shared container");
+        }
+        return new Share(
+                id,
+                tree.required("hash").intValue(),
+                Readiness.parse(tree.path("readiness").stringValue(""), Readiness.UNHEALTHY));
+    }
+
+    private static List<String> strings(JsonNode array) {
+        return array.valueStream().map(JsonNode::stringValue).toList();
+    }
+
+    private static Container container(JsonNode tree) {
+        Container container = withoutRule(tree);
+        if (tree.path("rulePending").booleanValue(false)) {
+            return container.withPendingRule();
+        }
+        return tree.has("allow")
+                ? container.withRule(AccessRule.parse(tree.path("allow").stringValue("")))
+                : container;
+    }
+
+    private static Container withoutRule(JsonNode tree) {
+        String name = tree.required("name").stringValue();
+        return new Container(
+                name,
+                names(tree, name),
+                Path.of(tree.required("netns").stringValue()),
+                tree.has("inode")
+                        ? new NamespaceId(
+                                tree.required("device").longValue(),
+                                tree.required("inode").longValue())
+                        : null,
+                IpAddress.parse(tree.required("address").stringValue()),
+                tree.path("interface").stringValue(Container.INTERFACE));
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.container;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// What DNS needs to know about one attachment of a container, as its engine reports it.
+///
+/// @param title the container's name
+/// @param aliases its other names on this network: aliases, host name and short ID
+/// @param network the engine's name for the network, as in `db.warren`; empty if there is none
+/// @param links names that only this container sees (`--link`), each with the name it stands for
+/// @param engineNames names that this container must look up in its engine, because they belong to
+///     other containers on its non-Warren networks
+public record ContainerNames(
+        String title,
+        List<String> aliases,
+        String network,
+        Availability availability,
+        Map<String, String> links,
+        Set<String> engineNames,
+        ComposeProject project) {
+    public ContainerNames {
+        aliases = List.copyOf(aliases);
+        links = Map.copyOf(links);
+        engineNames = Set.copyOf(engineNames);
+    }
+
+    /// For a container outside Compose.
+    public ContainerNames(
+            String title,
+            List<String> aliases,
+            String network,
+            Availability availability,
+            Map<String, String> links,
+            Set<String> engineNames) {
+        this(title, aliases, network, availability, links, engineNames, ComposeProject.NONE);
+    }
+
+    public static ContainerNames of(String title) {
+        return of(title, List.of(), "");
+    }
+
+    public static ContainerNames of(String title, List<String> aliases, String network) {
+        return new ContainerNames(title, aliases, network, Availability.READY, Map.of(), Set.of());
+    }
+}

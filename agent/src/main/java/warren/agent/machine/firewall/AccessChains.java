@@ -1,0 +1,296 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.firewall.AccessFilters.Permit;
+import warren.agent.machine.firewall.AccessFilters.Target;
+import warren.agent.machine.firewall.NftScript.Hook;
+import warren.agent.machine.kernel.VxlanInterface;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Writes [AccessFilters] as nftables rules. Named clients with one port or none take two hash
+/// lookups, however many rules there are. A search tree leads to each container's own chain, which
+/// has its other entries and its counter.
+///
+/// Every packet from a client is checked, so that losing access also stops open connections.
+/// Packets are dropped rather than rejected, so that a new client's second SYN succeeds.
+///
+/// Conntrack does not see the TCP connections on the fast path. When one moves here, conntrack
+/// takes the next sender for the client. If that is the protected container, the packets of a
+/// client that has lost its access would pass as replies, so such connections get a label.
+final class AccessChains {
+    /// The conntrack label of a TCP connection whose first tracked packet came from a protected
+    /// container and was no SYN. Unlike marks, labels are not overwritten by other programs' rules.
+    static final int PICKED_UP = 119;
+
+    private static final int FIRST_EPHEMERAL_PORT = 32768;
+
+    private static final String REPLY_CHAIN = "wr_access";
+    private static final String CHAIN = "wr_clients";
+    private static final String PENDING_CHAIN = "wr_pending";
+    private static final String CLOSED_CHAIN = "wr_closed";
+
+    /// Precedes [#addPendingLinks] in a script that updates the loaded table.
+    static final String FLUSH_PENDING =
+            "flush chain inet " + NftRuleset.TABLE + " " + PENDING_CHAIN + "\n";
+
+    /// Conntrack may take a SYN for a reply if it has an entry from the address's previous
+    /// container.
+    private static final String TCP_REPLY = "ct direction reply tcp flags & (syn | ack) != syn ";
+
+    private record Family(String match, int version, UnaryOperator<IpAddress> address) {
+        String type() {
+            return "ipv" + version + "_addr";
+        }
+    }
+
+    private final NftScript script;
+    private final AccessFilters filters;
+    private final List<Family> families;
+
+    /// The interfaces that lead to other nodes.
+    private final List<String> nodeLinks;
+
+    /// @param overlay6 the prefix of the containers' IPv6 addresses
+    AccessChains(NftScript script, AccessFilters filters, IpPrefix overlay6, boolean vxlan) {
+        this.script = script;
+        this.filters = filters;
+        this.nodeLinks =
+                vxlan
+                        ? List.of("$tunnel", NftScript.quote(VxlanInterface.NAME))
+                        : List.of("$tunnel");
+
+        this.families =
+                List.of(
+                        new Family("ip", 4, it -> it),
+                        new Family("ip6", 6, it -> ipv6(overlay6, it)));
+    }
+
+    static IpAddress ipv6(IpPrefix overlay6, IpAddress ipv4) {
+        return IpAddress.v6(overlay6.address().high(), overlay6.address().low() | ipv4.low());
+    }
+
+    /// The name of the counter of a container's refused packets.
+    static String counter(String link) {
+        return "wr_refused_" + link;
+    }
+
+    /// Add it before the rules that accept packets to Warren's interfaces.
+    void addQuarantine() {
+        if (!filters.quarantined().isEmpty()) {
+            for (String link : nodeLinks) {
+                script.add(Hook.POSTROUTING, "oifname " + link + " jump wr_quarantine");
+            }
+            dropSources("wr_quarantine", filters.quarantined());
+        }
+    }
+
+    private void dropSources(String chain, List<IpAddress> sources) {
+        for (Family family : families) {
+            script.set(
+                    chain + family.version,
+                    "typeof " + family.match + " saddr",
+                    sources.stream().map(family.address));
+            script.add(chain, family.match + " saddr @" + chain + family.version + " $drop");
+        }
+    }
+
+    /// Adds the chains that close the containers whose rule is pending. Every Docker container
+    /// without the option starts that way, so the chains exist even while no rule is pending.
+    void addPending() {
+        script.add(Hook.EARLY_FORWARD, "jump " + PENDING_CHAIN);
+        addReplies(CLOSED_CHAIN);
+        addExemptions(CLOSED_CHAIN);
+        script.add(CLOSED_CHAIN, "$drop");
+        addPendingLinks(script, filters);
+    }
+
+    /// Fills the only chain that depends on the pending containers. Needs no variables.
+    static void addPendingLinks(NftScript script, AccessFilters filters) {
+        for (Target target : filters.pending()) {
+            script.add(
+                    PENDING_CHAIN,
+                    "oifname " + NftScript.quote(target.link()) + " goto " + CLOSED_CHAIN);
+        }
+        script.add(PENDING_CHAIN, "return");
+    }
+
+    private void addReplies(String chain) {
+        script.add(chain, "ct direction reply meta l4proto != tcp return");
+        script.add(chain, TCP_REPLY + "return");
+    }
+
+    private void addExemptions(String chain) {
+        script.add(chain, "ct status dnat return"); // a published port
+        script.add(chain, "ct state related meta l4proto { icmp, icmpv6 } return");
+    }
+
+    /// @param refused the counters' initial values by link; null if the kernel has no named
+    ///     counters
+    /// @param labels whether the kernel has conntrack labels
+    void addFilters(@Nullable Map<String, Long> refused, boolean labels) {
+        if (filters.targets().isEmpty()) {
+            return;
+        }
+        script.set(
+                "wr_protected",
+                "typeof iifname",
+                filters.targets().stream().map(it -> NftScript.quote(it.link())));
+        if (labels) {
+            script.add(
+                    Hook.EARLY_FORWARD,
+                    "ct state new tcp flags & syn != syn iifname @wr_protected oifname @wr_inside"
+                            + " ct label set "
+                            + PICKED_UP);
+            script.add(REPLY_CHAIN, "ct label " + PICKED_UP + " goto " + CHAIN);
+        }
+        script.add(Hook.EARLY_FORWARD, "oifname @wr_protected jump " + REPLY_CHAIN);
+        addReplies(REPLY_CHAIN);
+        script.add(REPLY_CHAIN, "goto " + CHAIN);
+        if (!filters.local().isEmpty()) {
+            nodeLinks.forEach(link -> script.add(CHAIN, "iifname " + link + " jump wr_local"));
+            dropSources("wr_local", filters.local());
+        }
+        families.forEach(this::addLookups);
+        addExemptions(CHAIN);
+        families.forEach(this::addSearch);
+        script.add(CHAIN, "$drop");
+        filters.targets().forEach(target -> addChain(target, refused));
+    }
+
+    private static boolean fitsHashSet(Permit permit) {
+        return permit.sources() != null
+                && (permit.protocols().isEmpty() || permit.firstPort() == permit.lastPort());
+    }
+
+    private void addLookups(Family family) {
+        List<String> pairs = new ArrayList<>();
+        List<String> ports = new ArrayList<>();
+        for (Target target : filters.targets()) {
+            String to = family.address.apply(target.address()) + " . ";
+            for (Permit permit :
+                    target.permits().stream().filter(AccessChains::fitsHashSet).toList()) {
+                for (IpAddress source : Objects.requireNonNull(permit.sources())) {
+                    String pair = to + family.address.apply(source);
+                    if (permit.protocols().isEmpty()) {
+                        pairs.add(pair);
+                    }
+                    for (String protocol : permit.protocols()) {
+                        ports.add(pair + " . " + protocol + " . " + permit.firstPort());
+                    }
+                }
+            }
+        }
+        String type = "type %1$s . %1$s".formatted(family.type());
+        String key = "%1$s daddr . %1$s saddr".formatted(family.match);
+        addLookup(
+                "wr_allow_ports" + family.version,
+                type + " . inet_proto . inet_service",
+                key + " . meta l4proto . th dport",
+                ports);
+        addLookup("wr_allow_all" + family.version, type, key, pairs);
+    }
+
+    private void addLookup(String set, String type, String key, List<String> elements) {
+        if (!elements.isEmpty()) {
+            script.set(set, type, elements.stream());
+            script.add(CHAIN, key + " @" + set + " return");
+        }
+    }
+
+    private void addSearch(Family family) {
+        Map<IpAddress, String> chains = new HashMap<>();
+        filters.targets().forEach(it -> chains.put(family.address.apply(it.address()), chain(it)));
+        String root = "wr_targets" + family.version + "_";
+        script.add(CHAIN, "meta nfproto ipv" + family.version + " goto " + root);
+        script.search(root, family.match + " daddr", chains, "$drop");
+    }
+
+    private void addChain(Target target, @Nullable Map<String, Long> refused) {
+        for (Permit permit : target.permits()) {
+            if (!fitsHashSet(permit)) {
+                for (String source : sourceMatches(permit.sources())) {
+                    portMatches(permit)
+                            .forEach(port -> script.add(chain(target), source + port + "return"));
+                }
+            }
+        }
+        addOwnConnections(target);
+        if (refused == null) {
+            script.add(chain(target), "$drop");
+        } else {
+            script.counter(counter(target.link()), refused.getOrDefault(target.link(), 0L));
+            script.add(chain(target), "counter name " + counter(target.link()) + " drop");
+        }
+    }
+
+    /// Accepts the replies of a labelled connection if no named client can have opened it, because
+    /// the container's port is outside those that the rule lists for names. Conntrack also picks up
+    /// the container's own connections, for example after `conntrack -F`.
+    private void addOwnConnections(Target target) {
+        // Two spans keep the rule short, and leave out most of the ephemeral ports.
+        Map<Boolean, IntSummaryStatistics> spans = new TreeMap<>();
+        for (Permit permit : target.permits()) {
+            if (permit.sources() != null && !permit.protocols().equals(List.of("udp"))) {
+                IntSummaryStatistics span =
+                        spans.computeIfAbsent(
+                                permit.firstPort() >= FIRST_EPHEMERAL_PORT,
+                                _ -> new IntSummaryStatistics());
+                span.accept(permit.firstPort());
+                span.accept(permit.lastPort());
+            }
+        }
+        if (spans.values().stream().noneMatch(span -> span.getMin() == 0)) { // 0: all ports
+            String outside =
+                    spans.values().stream()
+                            .map(
+                                    span ->
+                                            "tcp dport != "
+                                                    + range(span.getMin(), span.getMax())
+                                                    + " ")
+                            .collect(Collectors.joining());
+            script.add(chain(target), TCP_REPLY + outside + "return");
+        }
+    }
+
+    private static String range(int first, int last) {
+        return first + (first == last ? "" : "-" + last);
+    }
+
+    private List<String> sourceMatches(@Nullable List<IpAddress> sources) {
+        if (sources == null) {
+            return List.of("");
+        }
+        List<String> matches = new ArrayList<>();
+        for (Family family : families) {
+            String all =
+                    sources.stream()
+                            .map(family.address)
+                            .map(String::valueOf)
+                            .collect(Collectors.joining(", "));
+            matches.add(family.match + " saddr { " + all + " } ");
+        }
+        return sources.isEmpty() ? List.of() : matches;
+    }
+
+    private static List<String> portMatches(Permit permit) {
+        String range = range(permit.firstPort(), permit.lastPort());
+        return permit.protocols().isEmpty()
+                ? List.of("")
+                : permit.protocols().stream().map(it -> it + " dport " + range + " ").toList();
+    }
+
+    private static String chain(Target target) {
+        return "wr_rule_" + target.link();
+    }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.control.text.NameHash;
+import warren.net.IpAddress;
+
+/// The containers' access rules, with addresses in place of names. Each IPv4 address also stands
+/// for its IPv6 address. Immutable.
+///
+/// @param local the admitted addresses that are on this node, so that no other node may use them
+/// @param quarantined this node's addresses that may not send to other nodes
+/// @param pending the containers that are closed until the agent knows their rules. They have no
+///     permits, and are not among the targets, so that they need no reload of the whole table
+public record AccessFilters(
+        List<Target> targets,
+        List<IpAddress> local,
+        List<IpAddress> quarantined,
+        List<Target> pending) {
+    public static final AccessFilters NONE = new AccessFilters(List.of(), List.of(), List.of());
+
+    /// A container with a rule.
+    public record Target(String link, IpAddress address, List<Permit> permits) {}
+
+    /// @param sources null for any
+    /// @param protocols `tcp`, `udp` or both; empty for all traffic, whatever the ports
+    public record Permit(
+            @Nullable List<IpAddress> sources,
+            List<String> protocols,
+            int firstPort,
+            int lastPort) {}
+
+    public AccessFilters(List<Target> targets, List<IpAddress> local, List<IpAddress> quarantined) {
+        this(targets, local, quarantined, List.of());
+    }
+
+    AccessFilters withPendingOf(AccessFilters other) {
+        return new AccessFilters(targets, local, quarantined, other.pending);
+    }
+
+    /// Changes whenever the filters do. The next agent compares it with the [LoadedRuleset].
+    String digest() {
+        return NameHash.of(toString(), 32);
+    }
+}

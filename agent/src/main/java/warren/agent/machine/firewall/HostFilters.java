@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import warren.linux.netfilter.NftChain;
+import warren.linux.netfilter.Nftables;
+
+/// At which hooks other programs filter the host's own packets. Only there does Warren need one
+/// chain before and one after those filters, to count what they drop. Every encrypted packet passes
+/// these chains, so the table omits them elsewhere.
+///
+/// Until the next reload, an outdated value can hide a drop from `warren status` or cost a probe,
+/// but it cannot admit a forbidden packet.
+record HostFilters(boolean input, boolean output) {
+    static final HostFilters BOTH = new HostFilters(true, true);
+
+    static HostFilters find(Nftables nftables) {
+        if (hasLegacyTables()) {
+            return BOTH;
+        }
+        try {
+            // Source NAT at input must see probes with the tunnel's port. Docker has NAT at output.
+            return new HostFilters(
+                    anyFilters(nftables, nftables.chainsAt("input", Set.of("filter", "nat"))),
+                    anyFilters(nftables, nftables.chainsAt("output", Set.of("filter", "route"))));
+        } catch (IOException _) { // as when a chain is deleted meanwhile
+            return BOTH;
+        }
+    }
+
+    /// Whether legacy iptables may filter. It announces no changes, so even an empty table counts.
+    static boolean hasLegacyTables() {
+        try {
+            return Iptables.hasLegacyTables();
+        } catch (IOException _) {
+            return true;
+        }
+    }
+
+    private static boolean anyFilters(Nftables nftables, List<NftChain> chains) throws IOException {
+        for (NftChain chain : chains) {
+            if (!NftRuleset.owns(chain) && !isUnused(nftables, chain)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// The jump that [HostFirewall] has inserted stays after the firewall's own rules are gone.
+    private static boolean isUnused(Nftables nftables, NftChain chain) throws IOException {
+        if (!nftables.acceptsAllAfterFirstRule(chain)) { // first, so a long chain is read only once
+            return false;
+        }
+        String jump = nftables.firstJump(chain);
+        return (jump != null && jump.startsWith(Iptables.CHAIN + "-"))
+                || nftables.acceptsAll(chain);
+    }
+}

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import warren.agent.machine.kernel.HostNetwork;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Builds the text of the table in the syntax that every nft since 0.9.8 accepts.
+///
+/// - Each name starts with `wr_`. Identifiers cannot be quoted, and new releases add keywords.
+/// - There are no maps, sets of single values use `typeof`, and concatenations use `type`. If nft
+///   1.1.3 writes any other form, an older nft, as a container on the host's network may bring,
+///   crashes when it lists the ruleset.
+/// - A chain exists only if it has a rule.
+final class NftScript {
+    /// The base chains. `EARLY` and `LATE` ones run before and after the host's own filters.
+    enum Hook {
+        /// After defragmentation, but before conntrack and DNAT: a packet for a published port is
+        /// still addressed to the host. Also before the host's `raw` chains: see [FailClosedRules].
+        PREROUTING("filter hook prerouting priority -390"),
+        /// Before Docker's.
+        DESTINATION_NAT("nat hook prerouting priority -110"),
+        /// After destination NAT and after the chains in which other programs set marks, but before
+        /// firewalld's reverse path filter at priority 10.
+        MARKING("filter hook prerouting priority 5"),
+        /// After all destination NAT. A `nat` chain sees only the first packet of a connection.
+        NEW_CONNECTION("nat hook prerouting priority 100"),
+        EARLY_INPUT("filter hook input priority -1000"),
+        LATE_INPUT("filter hook input priority 1000"),
+        /// Takes the rules of both input chains on a host without input filters. It runs before
+        /// IPVS, at priority 98, can take a container's packet. An early rule that accepts a packet
+        /// also skips the late rules here, so it must not match probes or other agents' packets.
+        INPUT("filter hook input priority 90"),
+        EARLY_FORWARD("filter hook forward priority -1000"),
+        LATE_FORWARD("filter hook forward priority 1000"),
+        /// Before conntrack.
+        EARLY_OUTPUT("filter hook output priority -300"),
+        /// Before Docker's.
+        OUTPUT_NAT("nat hook output priority -110"),
+        LATE_OUTPUT("filter hook output priority 1000"),
+        SOURCE_NAT("nat hook postrouting priority 100"),
+        /// After source NAT: masqueraded packets and replies from published ports no longer carry
+        /// overlay addresses. Also after any chain that may overwrite the mark of
+        /// [FailClosedRules].
+        POSTROUTING("filter hook postrouting priority 2000000000");
+
+        private final String type;
+
+        Hook(String type) {
+            this.type = type;
+        }
+    }
+
+    /// Deletes the table if it exists. `delete` alone fails if it does not.
+    static final String DELETE =
+            "table inet %1$s\ndelete table inet %1$s\n".formatted(NftRuleset.TABLE);
+
+    /// The branching factor of the search tree. The kernel limits the nesting of chains to 16.
+    private static final int FAN_OUT = 4;
+
+    private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
+
+    private final Map<String, String> variables;
+    private final HostFilters host;
+    private final StringBuilder declarations = new StringBuilder();
+    private final Map<String, StringBuilder> chains = new LinkedHashMap<>();
+
+    /// @param variables what replaces each `$name` in rules
+    NftScript(Map<String, String> variables) {
+        this(variables, HostFilters.BOTH);
+    }
+
+    NftScript(Map<String, String> variables, HostFilters host) {
+        this.variables = variables;
+        this.host = host;
+    }
+
+    HostFilters host() {
+        return host;
+    }
+
+    /// An interface name as a string literal.
+    static String quote(String link) {
+        if (!HostNetwork.isPlainName(link)) {
+            throw new IllegalArgumentException("nft cannot match the interface name " + link);
+        }
+        return '"' + link + '"';
+    }
+
+    /// The keyword that matches addresses of the prefix's IP version.
+    static String family(IpPrefix prefix) {
+        return prefix.address().isV4() ? "ip" : "ip6";
+    }
+
+    void counter(String name) {
+        declarations.append("\tcounter ").append(name).append(" { }\n");
+    }
+
+    void counter(String name, long packets) {
+        declarations.append("\tcounter " + name + " { packets " + packets + " bytes 0; }\n");
+    }
+
+    /// Adds a search tree that goes to the chain for a packet's address, in place of a verdict map.
+    ///
+    /// @param root also starts the names of the tree's other chains
+    /// @param field such as `ip saddr`
+    /// @param chains not empty; the addresses differ only in their low 32 bits
+    /// @param otherwise the verdict for any other address
+    void search(String root, String field, Map<IpAddress, String> chains, String otherwise) {
+        List<IpAddress> sorted =
+                chains.keySet().stream().sorted(Comparator.comparingLong(IpAddress::low)).toList();
+        int size = Math.ceilDiv(sorted.size(), FAN_OUT);
+        for (int from = 0; from < sorted.size(); from += size) {
+            List<IpAddress> part = sorted.subList(from, Math.min(from + size, sorted.size()));
+            if (part.size() == 1) {
+                add(root, field + " " + part.getFirst() + " goto " + chains.get(part.getFirst()));
+            } else {
+                String branch = root + (from / size);
+                add(root, field + " <= " + part.getLast() + " goto " + branch);
+                var subtree = part.stream().collect(Collectors.toMap(it -> it, chains::get));
+                search(branch, field, subtree, otherwise);
+            }
+        }
+        add(root, otherwise);
+    }
+
+    /// @param type with its keyword, `type` or `typeof`
+    void set(String name, String type, Stream<?> elements) {
+        String all = elements.map(String::valueOf).distinct().collect(Collectors.joining(", "));
+        String content = all.isEmpty() ? "" : " elements = { " + all + " };";
+        declarations.append("\tset " + name + " { " + type + ";" + content + " }\n");
+    }
+
+    /// Appends rules, one per line, to a base chain.
+    void add(Hook wanted, String rules) {
+        boolean merged = !host.input() && (wanted == Hook.EARLY_INPUT || wanted == Hook.LATE_INPUT);
+        Hook hook = merged ? Hook.INPUT : wanted;
+        String chain = "wr_" + hook.name().toLowerCase(Locale.ROOT);
+        if (!chains.containsKey(chain)) {
+            add(chain, "type " + hook.type + "; policy accept;");
+        }
+        add(chain, rules);
+    }
+
+    /// Appends rules, one per line, to a regular chain.
+    void add(String chain, String rules) {
+        StringBuilder text = chains.computeIfAbsent(chain, _ -> new StringBuilder());
+        VARIABLE.matcher(rules)
+                .replaceAll(match -> Matcher.quoteReplacement(value(match.group(1))))
+                .lines()
+                .forEach(rule -> text.append("\t\t").append(rule).append('\n'));
+    }
+
+    private String value(String variable) {
+        return Objects.requireNonNull(variables.get(variable), variable);
+    }
+
+    /// Creates the table, or adds to the one that is loaded.
+    String text() {
+        StringBuilder text = new StringBuilder();
+        text.append("table inet " + NftRuleset.TABLE + " {\n").append(declarations);
+        chains.forEach((name, rules) -> text.append("\tchain " + name + " {\n" + rules + "\t}\n"));
+        return text.append("}\n").toString();
+    }
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import warren.linux.namespace.NetworkNamespace;
+import warren.linux.netfilter.Nftables;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// The nftables table in a client's network namespace that translates its stable addresses. The
+/// table needs no agent. Immutable.
+public record StableRules(List<Translation> translations) {
+    /// Part of the reserved class E, which no overlay network or internet host uses. Consul
+    /// and Istio take their virtual addresses from 240.0.0.0/8.
+    public static final IpPrefix RANGE = IpPrefix.parse("247.0.0.0/8");
+
+    /// @param source the client's own address on the replicas' network
+    /// @param replicas share the new connections; if there is none, connections are refused
+    public record Translation(IpAddress address, IpAddress source, List<IpAddress> replicas) {}
+
+    private static final String TABLE = "warren_vip";
+
+    /// Flushing keeps the chains, so no packet passes unchanged during an update. The translation
+    /// comes after iptables, where a service mesh may redirect connections to its own proxy.
+    ///
+    /// The kernel chooses the source address before the translation. That address is wrong if the
+    /// client has bound another one, or if a VPN sidecar's policy routing has chosen its tunnel.
+    ///
+    /// Conntrack does not translate a segment that it finds invalid, such as a very late
+    /// retransmission. The reset that would answer such a segment ends the whole connection, so the
+    /// segment is dropped instead. Segments that match a socket need no translation, and pass.
+    private static final String SCRIPT =
+            """
+            table inet $table
+            flush table inet $table
+            table inet $table {
+                chain wr_destination {
+                    type nat hook output priority -95;
+                    $destinations
+                }
+                chain wr_source {
+                    type nat hook postrouting priority 95;
+                    $sources
+                }
+                chain wr_refuse {
+                    ip daddr != { $addresses } return
+                    ct state invalid drop
+                    meta l4proto tcp reject with tcp reset
+                    reject
+                }
+                chain wr_untranslated {
+                    type filter hook output priority 0;
+                    ip daddr $range jump wr_refuse
+                }
+                chain wr_no_reset {
+                    socket transparent 0 accept
+                    socket transparent 1 accept
+                    drop
+                }
+                chain wr_invalid {
+                    type filter hook input priority 0;
+                    ct state invalid meta l4proto tcp goto wr_no_reset
+                }
+            }
+            """;
+
+    /// @param translations not empty
+    public StableRules {
+        translations = List.copyOf(translations);
+    }
+
+    public void install(NetworkNamespace namespace) throws IOException {
+        Nft.SYSTEM.loadIn(namespace, script());
+    }
+
+    /// False also if a program in the container has flushed the table.
+    public static boolean isInstalled(NetworkNamespace namespace) throws IOException {
+        try (Nftables nftables = namespace.run(Nftables::open)) {
+            return nftables.hasRules(TABLE);
+        }
+    }
+
+    public static void remove(NetworkNamespace namespace) throws IOException {
+        if (isInstalled(namespace)) {
+            Nft.SYSTEM.loadIn(namespace, "delete table inet " + TABLE + "\n");
+        }
+    }
+
+    String script() {
+        List<Translation> served =
+                translations.stream().filter(it -> !it.replicas.isEmpty()).toList();
+        return SCRIPT.replace("$table", TABLE)
+                .replace(
+                        "$destinations",
+                        served.stream()
+                                .map(StableRules::destinationRule)
+                                .collect(Collectors.joining("\n")))
+                .replace(
+                        "$sources",
+                        served.stream()
+                                .map(StableRules::sourceRule)
+                                .collect(Collectors.joining("\n")))
+                .replace(
+                        "$addresses",
+                        translations.stream()
+                                .map(it -> it.address.toString())
+                                .collect(Collectors.joining(", ")))
+                .replace("$range", RANGE.toString());
+    }
+
+    /// The choice is random. With round robin, a client that alternates between two ports would
+    /// always reach the same replica on each port.
+    private static String destinationRule(Translation translation) {
+        List<IpAddress> replicas = translation.replicas;
+        String choices =
+                IntStream.range(0, replicas.size())
+                        .mapToObj(i -> i + " : " + replicas.get(i))
+                        .collect(Collectors.joining(", "));
+        String target =
+                replicas.size() == 1
+                        ? replicas.getFirst().toString()
+                        : "numgen random mod " + replicas.size() + " map { " + choices + " }";
+        return "ip daddr " + translation.address + " dnat ip to " + target;
+    }
+
+    private static String sourceRule(Translation translation) {
+        return "ip saddr != %2$s ct original ip daddr %1$s snat ip to %2$s"
+                .formatted(translation.address, translation.source);
+    }
+}

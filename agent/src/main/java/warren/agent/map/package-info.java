@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/// The immutable description of the network that all other packages read.
-@NullMarked
-package warren.agent.map;
-
-import org.jspecify.annotations.NullMarked;

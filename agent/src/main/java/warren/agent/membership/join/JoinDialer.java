@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.membership.join;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.host.JoinConnection;
+import warren.agent.membership.join.JoinAddress.Target;
+import warren.cluster.join.JoinAction;
+import warren.cluster.join.JoinFailure;
+import warren.cluster.join.JoinInitiator;
+import warren.cluster.join.SecretLifetime;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.Identity;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.secret.ClusterSecret;
+import warren.net.IpAddress;
+import warren.net.limit.CounterCeiling;
+
+/// The joining node's side of the join exchange. Immutable; blocks the calling thread.
+///
+/// @param objection consulted before a member admits this node; may refuse the overlay network
+/// @param newerRecord see [JoinInitiator#showNewerRecord]
+public record JoinDialer(
+        Host host,
+        ClusterId cluster,
+        ClusterSecret secret,
+        Identity identity,
+        JoinInitiator.Objection objection,
+        @Nullable NodeRecord newerRecord) {
+    public JoinDialer(
+            Host host,
+            ClusterId cluster,
+            ClusterSecret secret,
+            Identity identity,
+            JoinInitiator.Objection objection) {
+        this(host, cluster, secret, identity, objection, null);
+    }
+
+    public JoinDialer(Host host, ClusterId cluster, ClusterSecret secret, Identity identity) {
+        this(host, cluster, secret, identity, _ -> null);
+    }
+
+    /// A member's answer, and where it was reached.
+    ///
+    /// @param responder see [JoinAddress.Target#address]
+    /// @param lifetime see [JoinInitiator#secretLifetime]
+    public record Welcome(
+            JoinAction.Joined joined,
+            JoinAddress at,
+            @Nullable IpAddress responder,
+            @Nullable SecretLifetime lifetime) {}
+
+    /// No member admitted this node. The message gives the reason of each seed.
+    public static final class NotJoinedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final @Nullable JoinFailure reason;
+
+        private final transient List<FailedDial> dials;
+
+        /// A member has refused.
+        NotJoinedException(String message, JoinFailure reason) {
+            super(message);
+            this.reason = reason;
+            this.dials = List.of();
+        }
+
+        /// Every address has failed.
+        public NotJoinedException(List<FailedDial> dials) {
+            super(dials.stream().map(FailedDial::line).collect(Collectors.joining(", ")));
+            boolean rejected =
+                    dials.stream().anyMatch(it -> it.cause() == FailedDial.Cause.WRONG_SECRET);
+            this.reason = rejected ? JoinFailure.WRONG_SECRET : null;
+            this.dials = List.copyOf(dials);
+        }
+
+        /// What happened at each address; empty if a member's refusal ended the join.
+        public List<FailedDial> dials() {
+            return dials;
+        }
+
+        /// Why a member refused; null if none answered.
+        public @Nullable JoinFailure reason() {
+            return reason;
+        }
+    }
+
+    /// Signs this node's records.
+    public interface Records {
+        /// The newest record with a sequence number above `sequence`. Signs a new one if necessary.
+        NodeRecord above(long sequence) throws IOException;
+    }
+
+    /// Tries the seeds in order, with every address that their names resolve to, until a member
+    /// answers. Stops if a member refuses, since the others would refuse as well.
+    public Welcome join(List<JoinAddress> seeds, Records records) throws IOException {
+        return AddressSearch.once(seeds, (seed, target) -> dial(seed, target, records));
+    }
+
+    /// Like [#join], but waits for a member that is busy.
+    public Welcome joinPatiently(List<JoinAddress> seeds, Records records) throws IOException {
+        return AddressSearch.patiently(host, seeds, (seed, target) -> dial(seed, target, records));
+    }
+
+    /// The cluster holds a record of this node that is as new or newer, for example because this
+    /// agent started from old state.
+    private static final class StaleRecord extends IOException {
+        private static final long serialVersionUID = 1;
+
+        final long sequence;
+
+        StaleRecord(long sequence) {
+            super("the member holds this node's newer record #" + sequence);
+            this.sequence = sequence;
+        }
+    }
+
+    private Welcome dial(JoinAddress seed, Target target, Records records) throws IOException {
+        try {
+            return dial(seed, target, records, 0);
+        } catch (StaleRecord stale) {
+            // A member need not prove its claim, and could use up this node's sequence numbers.
+            if (stale.sequence > CounterCeiling.ofEvents(host)) {
+                throw FailedDial.Cause.INVALID_REPLY.error(String.valueOf(stale.getMessage()));
+            }
+            return dial(seed, target, records, stale.sequence);
+        }
+    }
+
+    /// Reads the record after connecting, which can take seconds: the node may have left by then.
+    private Welcome dial(JoinAddress seed, Target target, Records records, long above)
+            throws IOException {
+        try (JoinConnection connection = FailedDial.connect(target, host);
+                JoinInitiator initiator =
+                        new JoinInitiator(
+                                seed.toString(),
+                                cluster,
+                                secret,
+                                identity,
+                                records.above(above),
+                                host.random(),
+                                objection)) {
+            if (newerRecord != null) {
+                initiator.showNewerRecord(newerRecord);
+            }
+            JoinAction.Joined joined = runExchange(connection, initiator);
+            return new Welcome(joined, seed, target.address(), initiator.secretLifetime());
+        }
+    }
+
+    private static JoinAction.Joined runExchange(JoinConnection connection, JoinInitiator initiator)
+            throws IOException {
+        List<JoinAction> steps = initiator.start();
+        while (true) {
+            for (JoinAction step : steps) {
+                switch (step) {
+                    case JoinAction.Send(byte[] bytes) -> connection.write(bytes);
+                    case JoinAction.Joined joined -> {
+                        return joined;
+                    }
+                    case JoinAction.Failed(JoinFailure reason, String message, long sequence) ->
+                            throw failure(reason, message, sequence);
+                    case JoinAction.Install _, JoinAction.Done _ ->
+                            throw new IllegalStateException("an initiator does not install peers");
+                }
+            }
+            byte[] read = connection.read();
+            steps = read == null ? initiator.onEnd() : initiator.onBytes(read);
+            if (read == null && steps.isEmpty()) {
+                throw new IOException("closed the connection");
+            }
+        }
+    }
+
+    /// A [NotJoinedException] means that trying other members is useless.
+    private static IOException failure(JoinFailure reason, String message, long sequence) {
+        return switch (reason) {
+            case CLOSED -> FailedDial.Cause.CLOSED.error("connection closed");
+            case MALFORMED ->
+                    FailedDial.Cause.INVALID_REPLY.error("not a Warren node, or an invalid reply");
+            case OUTRUN -> new StaleRecord(sequence);
+            case WRONG_SECRET,
+                    WRONG_VERSION,
+                    EVICTED,
+                    BAD_PROOF,
+                    FULL,
+                    UNWANTED,
+                    ADDRESS_TAKEN,
+                    OUTDATED ->
+                    new NotJoinedException(message, reason);
+        };
+    }
+}

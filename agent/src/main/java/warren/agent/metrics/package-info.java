@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/// Defines, formats and serves Prometheus metrics.
-@NullMarked
-package warren.agent.metrics;
-
-import org.jspecify.annotations.NullMarked;

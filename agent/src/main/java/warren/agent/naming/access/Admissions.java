@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.access;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.Ports;
+import warren.agent.machine.firewall.AccessFilters;
+import warren.agent.machine.firewall.NftRuleset;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.names.ClientNames;
+import warren.cluster.node.Member;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+
+/// Which addresses this node's rules admit, and which of its own may not send to other nodes.
+/// An immutable function of the map and the grants.
+///
+/// @param grants the admitted names on other nodes, by the node that issued their grants
+public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> grants) {
+    static final Admissions NONE = new Admissions(AccessFilters.NONE, Map.of());
+
+    /// @param local the names on this node that rules mention
+    /// @param held the grants that this node holds, by issuer
+    static Admissions of(
+            NetworkMap map,
+            List<NamedAddress> local,
+            Map<NodeId, Set<NamedAddress>> held,
+            List<IpAddress> quarantined) {
+        OverlayNetwork overlay = map.cluster().network();
+        List<NamedAddress> admitted = new ArrayList<>(local);
+        held.values().forEach(admitted::addAll);
+        Map<Client, List<NamedAddress>> clients =
+                admitted.stream()
+                        .sorted()
+                        .collect(Collectors.groupingBy(it -> Client.of(it, overlay)));
+        List<AccessFilters.Target> targets = new ArrayList<>();
+        List<AccessFilters.Target> pending = new ArrayList<>();
+        for (Container container : map.local().containers()) {
+            AccessRule rule = container.rule();
+            if (container.rulePending()) {
+                pending.add(
+                        new AccessFilters.Target(
+                                container.hostInterface(), container.address(), List.of()));
+            } else if (rule != null) {
+                List<AccessFilters.Permit> permits = new ArrayList<>();
+                for (AccessRule.Entry entry : rule.entries()) {
+                    List<IpAddress> sources =
+                            Client.of(entry, container, overlay).stream()
+                                    .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
+                                    .map(NamedAddress::address)
+                                    .distinct()
+                                    .toList();
+                    permits.add(permit(entry.isForAnyone() ? null : sources, entry.ports()));
+                }
+                targets.add(
+                        new AccessFilters.Target(
+                                container.hostInterface(), container.address(), permits));
+            }
+        }
+        List<IpAddress> here =
+                local.stream().map(NamedAddress::address).distinct().sorted().toList();
+        return new Admissions(new AccessFilters(targets, here, quarantined, pending), held);
+    }
+
+    private static AccessFilters.Permit permit(@Nullable List<IpAddress> sources, Ports ports) {
+        List<String> protocols =
+                ports.protocols().stream().map(it -> it.name().toLowerCase(Locale.ROOT)).toList();
+        return new AccessFilters.Permit(
+                sources,
+                ports.equals(Ports.ALL) ? List.of() : protocols,
+                ports.first(),
+                ports.last());
+    }
+
+    /// The entries of a container's rule that admit an IPv4 address.
+    ///
+    /// @param source null for a node
+    public List<AccessRule.Entry> admitting(Container container, @Nullable IpAddress source) {
+        List<AccessRule.Entry> entries = Objects.requireNonNull(container.rule()).entries();
+        String link = container.hostInterface();
+        List<AccessRule.Entry> found = new ArrayList<>();
+        for (AccessFilters.Target target : filters.targets()) {
+            if (target.link().equals(link) && target.permits().size() == entries.size()) {
+                for (int i = 0; i < entries.size(); i++) {
+                    List<IpAddress> sources = target.permits().get(i).sources();
+                    if (sources == null || (source != null && sources.contains(source))) {
+                        found.add(entries.get(i));
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    /// Whether an entry of a container's rule lists a client's name, but does not admit its
+    /// address.
+    boolean isPending(Container container, NamedAddress client) {
+        AccessRule rule = container.rule();
+        if (rule == null) {
+            return false;
+        }
+        List<AccessRule.Entry> admitting = admitting(container, client.address());
+        return rule.entries().stream()
+                .filter(it -> !it.isForAnyone() && !admitting.contains(it))
+                .anyMatch(it -> ClientNames.of(it, container).contains(client.name()));
+    }
+
+    /// Takes each admitted address from all VXLAN senders but its issuer. Unlike WireGuard, the
+    /// VXLAN rules would also accept it from the owner of the surrounding block.
+    public List<NftRuleset.VxlanSender> restrict(
+            List<NftRuleset.VxlanSender> senders, NetworkMap map) {
+        List<NftRuleset.VxlanSender> restricted = new ArrayList<>(senders);
+        Map<IpAddress, NodeId> issuers = new TreeMap<>();
+        grants.forEach((issuer, names) -> names.forEach(it -> issuers.put(it.address(), issuer)));
+        issuers.forEach(
+                (address, id) -> {
+                    Member issuer = map.member(id);
+                    IpAddress underlay = issuer == null ? null : map.vxlanSender(issuer.record());
+                    restricted.replaceAll(
+                            it -> it.address().equals(underlay) ? it : it.without(address));
+                });
+        return restricted;
+    }
+}

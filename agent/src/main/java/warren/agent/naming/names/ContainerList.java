@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.device.Device;
+import warren.agent.membership.map.NetworkMap;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.control.ClusterContainer;
+import warren.net.IpAddress;
+
+/// Lists the cluster's containers from the names that gossip has delivered, without asking any
+/// node.
+final class ContainerList {
+
+    private static final String UNKNOWN = "unknown";
+    private static final Comparator<ClusterContainer> ORDER =
+            Comparator.comparing(ClusterContainer::name)
+                    .thenComparing(ClusterContainer::node)
+                    .thenComparing(ClusterContainer::address);
+
+    private final NetworkMap map;
+    private final NetworkTable networks;
+    private final Map<ContainerNetwork, String> networkNames = new HashMap<>();
+
+    ContainerList(NetworkMap map, NetworkTable networks) {
+        this.map = map;
+        this.networks = networks;
+    }
+
+    /// Sorted by name, then by node.
+    List<ClusterContainer> of(LocalNames local, Map<NodeId, List<NamedAddress>> published) {
+        List<ClusterContainer> all = new ArrayList<>();
+        for (Container container : local.containers().values()) {
+            String name = container.isUnnamed() ? "" : container.title();
+            IpAddress address = container.address();
+            String state =
+                    state(
+                            local.starting().contains(address),
+                            container.names().availability().healthy());
+            boolean passes = container.names().availability().passesHealthCheck();
+            all.add(entry(name, map.own(), address, state, container.readiness(), passes));
+        }
+
+        for (Device device : local.devices().values()) { // as other nodes list them
+            all.add(
+                    entry(
+                            device.name(),
+                            map.own(),
+                            device.address(),
+                            state(false, true),
+                            Readiness.READY,
+                            false));
+        }
+        for (Member peer : map.peers()) {
+            for (var each :
+                    PublishedContainer.decode(published.getOrDefault(peer.id(), List.of()))
+                            .values()) {
+                if (peer.id().equals(map.owner(each.address()))
+                        && !each.isNode(peer.record().name())) {
+                    all.add(remote(peer, each));
+                }
+            }
+        }
+        all.sort(ORDER);
+        return all;
+    }
+
+    private ClusterContainer remote(Member peer, PublishedContainer container) {
+        return entry(
+                Objects.requireNonNullElse(container.title(), ""),
+                peer.record(),
+                container.address(),
+                peer.state() == MemberState.DEAD
+                        ? UNKNOWN
+                        : state(container.awaitsNames(), container.isHealthy()),
+                container.readiness(),
+                container.passesHealthCheck());
+    }
+
+    private static String state(boolean starting, boolean healthy) {
+        if (starting) {
+            return "starting";
+        }
+        return healthy ? "running" : "unhealthy";
+    }
+
+    private ClusterContainer entry(
+            String name,
+            NodeRecord node,
+            IpAddress address,
+            String state,
+            Readiness readiness,
+            boolean passes) {
+        String network =
+                networkNames.computeIfAbsent(
+                        map.cluster().network().around(address), it -> Names.title(it, networks));
+        boolean known = !state.equals(UNKNOWN);
+        return new ClusterContainer(
+                name,
+                node.name(),
+                node.id().toString(),
+                network,
+                address.toString(),
+                state,
+                known ? readiness.label() : UNKNOWN,
+                known && passes && readiness == Readiness.READY);
+    }
+}

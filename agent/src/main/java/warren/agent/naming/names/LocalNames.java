@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.device.Device;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+
+/// This node's containers and devices, and the names that it publishes for them. Immutable.
+///
+/// @param encoded the names of each named container, which are reused while it is unchanged
+/// @param unnamedSince when each container that Docker has not named yet was first seen
+/// @param starting those of them that are still worth waiting for
+record LocalNames(
+        Map<IpAddress, Container> containers,
+        Map<IpAddress, Device> devices,
+        Map<IpAddress, List<NamedAddress>> encoded,
+        Map<String, Long> unnamedSince,
+        Set<IpAddress> starting,
+        List<NamedAddress> published) {
+    static final LocalNames NONE =
+            new LocalNames(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), List.of());
+
+    /// After this, a container that Docker never names stops delaying negative responses.
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    /// @param self the node's name and overlay address; null while it has none
+    LocalNames next(
+            OverlayNetwork overlay,
+            Collection<Container> attached,
+            List<Device> admitted,
+            @Nullable NamedAddress self,
+            long nowNanos) {
+        Map<IpAddress, Container> byAddress = new HashMap<>();
+        Map<IpAddress, List<NamedAddress>> named = new HashMap<>();
+        Map<String, Long> unnamed = new HashMap<>();
+        Set<IpAddress> awaited = new HashSet<>();
+        List<NamedAddress> names = new ArrayList<>();
+        for (Container container : attached) {
+            byAddress.put(container.address(), container);
+            if (!container.isUnnamed()) {
+                List<NamedAddress> own = encode(container);
+                named.put(container.address(), own);
+                names.addAll(own);
+                if (self != null && own.size() == 1 && own.getFirst().name().equals(self.name())) {
+                    names.add(new NamedAddress(NameEncoding.NOT_THE_NODE, container.address()));
+                }
+                continue;
+            }
+            if (container.rule() != null) {
+                names.add(new NamedAddress(NameEncoding.PROTECTED, container.address()));
+            }
+            long since = unnamedSince.getOrDefault(container.name(), nowNanos);
+            unnamed.put(container.name(), since);
+            if (nowNanos - since < START_NANOS) {
+                awaited.add(container.address());
+                names.add(new NamedAddress(NameEncoding.STARTING, container.address()));
+                // Published now, so that the names cannot reach another node before this marker.
+                names.add(new NamedAddress(NameEncoding.UNREADY, container.address()));
+            }
+        }
+        // A container on the node's own network takes over its name.
+        if (self != null
+                && names.stream()
+                        .filter(it -> overlay.around(it.address()).isCommon())
+                        .noneMatch(it -> it.name().equals(self.name()))) {
+            names.addFirst(self);
+        }
+        // Last, so that they are left out before containers if gossip cannot carry all names.
+        admitted.forEach(
+                it -> names.add(new NamedAddress(NamedAddress.ofTitle(it.name()), it.address())));
+        names.sort(Comparator.comparing(NameEncoding::omissionOrder));
+        return new LocalNames(
+                byAddress,
+                admitted.stream().collect(Collectors.toMap(Device::address, it -> it)),
+                named,
+                unnamed,
+                awaited,
+                names.equals(published) ? published : List.copyOf(names));
+    }
+
+    private List<NamedAddress> encode(Container container) {
+        List<NamedAddress> known = encoded.get(container.address());
+        return known != null && container.equals(containers.get(container.address()))
+                ? known
+                : NameEncoding.encode(container);
+    }
+
+    Scope scope(OverlayNetwork overlay, List<IpAddress> client) {
+        Device device = devices.get(client.getFirst());
+        if (device != null) {
+            return Scope.of(overlay, device);
+        }
+        return client.contains(NodeNetwork.GATEWAY_IPV4)
+                ? Scope.HOST
+                : Scope.of(overlay, client.stream().map(containers::get).filter(Objects::nonNull));
+    }
+
+    /// The attachment from which a DNS client sends to another container; null if the client is not
+    /// a named container on the target's network.
+    @Nullable Container source(OverlayNetwork overlay, List<IpAddress> client, IpAddress target) {
+        return client.stream()
+                .map(containers::get)
+                .filter(Objects::nonNull)
+                .filter(it -> !it.isUnnamed() && !it.address().equals(target))
+                .filter(it -> overlay.around(it.address()).equals(overlay.around(target)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// How many names other nodes miss if gossip omits the last `omitted` published names. No
+    /// lookup needs [NameEncoding#HEALTHY].
+    long missedNames(long omitted) {
+        return published.reversed().stream()
+                .limit(omitted)
+                .filter(it -> !it.name().equals(NameEncoding.HEALTHY))
+                .count();
+    }
+}

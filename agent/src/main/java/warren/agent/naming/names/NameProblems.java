@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import warren.agent.base.problem.ProblemCode;
+import warren.control.Diagnosis;
+
+/// The text of the problems with this node's names. Pure.
+final class NameProblems {
+    private NameProblems() {}
+
+    static Diagnosis devicesUnserved(String cause) {
+        return ProblemCode.DNS_FAILED
+                .of("devices cannot resolve names")
+                .because("the agent " + cause)
+                .fix("if another program uses the port, stop that program, and the agent retries");
+    }
+
+    static Diagnosis sharedWithDevice(String device) {
+        return ProblemCode.DUPLICATE_NAME
+                .of("device " + device + " shares its name with a container or device")
+                .because("DNS returns both addresses")
+                .fix("remove the device, and add it under another name");
+    }
+
+    static Diagnosis tooMany(long omitted) {
+        return ProblemCode.RECORD_FULL
+                .of("this node has more names than gossip can carry")
+                .because(
+                        omitted
+                                + " container names or shared containers of this node are unknown to other nodes")
+                .fix("use fewer or shorter names and aliases");
+    }
+}

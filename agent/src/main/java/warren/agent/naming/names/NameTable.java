@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Readiness;
+import warren.agent.membership.map.NetworkMap;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.net.IpAddress;
+
+/// The names of all containers and nodes in the cluster, indexed so that a query visits only the
+/// nodes that publish its name. Thread-safe.
+@SuppressWarnings("ReferenceEquality") // each input is replaced when it changes
+final class NameTable {
+
+    private record Entry(Node node, IpAddress address) {
+        ServiceId service() {
+            return node.serviceOf(address);
+        }
+    }
+
+    /// The names that one node publishes. A new object replaces it when they change.
+    private static final class Node {
+        final NodeId id;
+        final List<NamedAddress> published;
+
+        /// Decoded by the first query that needs them.
+        private @Nullable Map<IpAddress, PublishedContainer> containers;
+
+        private final Map<IpAddress, ServiceId> services = new HashMap<>();
+
+        Node(NodeId id, List<NamedAddress> published) {
+            this.id = id;
+            this.published = published;
+        }
+
+        ServiceId serviceOf(IpAddress address) {
+            return services.computeIfAbsent(address, it -> at(it).service());
+        }
+
+        PublishedContainer at(IpAddress address) {
+            if (containers == null) {
+                containers = PublishedContainer.decode(published);
+            }
+            return containers.getOrDefault(address, new PublishedContainer(address, List.of()));
+        }
+    }
+
+    private final Map<NodeId, Node> nodes = new HashMap<>();
+
+    /// By [NameEncoding#key]. `db.main` is also listed under `.main`.
+    private final Map<String, List<Entry>> index = new HashMap<>();
+
+    private final OwnServices ownServices = new OwnServices();
+    private NetworkMap map;
+    private List<NamedAddress> own = List.of();
+    private Map<NodeId, List<NamedAddress>> others = Map.of();
+
+    NameTable(NetworkMap map) {
+        this.map = map;
+    }
+
+    /// Indexes the names of the nodes whose names have changed.
+    ///
+    /// @param nextOthers what other nodes publish; it counts only for addresses that they own
+    synchronized void update(
+            NetworkMap next,
+            List<NamedAddress> nextOwn,
+            Map<NodeId, List<NamedAddress>> nextOthers) {
+        boolean same = next.view() == map.view() && nextOwn == own && nextOthers == others;
+        map = next;
+        if (same) {
+            return;
+        }
+        if (nextOwn != own) {
+            ownServices.retain(nextOwn);
+        }
+        own = nextOwn;
+        others = nextOthers;
+        Set<NodeId> gone = new HashSet<>(nodes.keySet());
+        set(map.own().id(), own);
+        gone.remove(map.own().id());
+        for (Member peer : map.peers()) {
+            set(peer.id(), others.getOrDefault(peer.id(), List.of()));
+            gone.remove(peer.id());
+        }
+        gone.forEach(this::remove);
+    }
+
+    private void set(NodeId id, List<NamedAddress> published) {
+        Node old = nodes.get(id);
+        if (old != null && old.published.equals(published)) {
+            return;
+        }
+        remove(id);
+        Node node = new Node(id, published);
+        nodes.put(id, node);
+        for (NamedAddress name : published) {
+            Entry entry = new Entry(node, name.address());
+            keys(name)
+                    .forEach(key -> index.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(entry));
+        }
+    }
+
+    private void remove(NodeId id) {
+        Node node = nodes.remove(id);
+        if (node == null) {
+            return;
+        }
+        for (String key : node.published.stream().flatMap(NameTable::keys).distinct().toList()) {
+            List<Entry> entries = entries(key);
+            entries.removeIf(it -> it.node == node);
+            if (entries.isEmpty()) {
+                index.remove(key);
+            }
+        }
+    }
+
+    private static Stream<String> keys(NamedAddress published) {
+        String name = published.name();
+        if (ShareMarker.isMarker(name)) {
+            return Stream.empty(); // no query asks for it
+        }
+        return IntStream.range(0, name.endsWith(NameEncoding.RESERVED) ? 1 : name.length())
+                .filter(at -> at == 0 || name.charAt(at) == '.')
+                .mapToObj(name::substring);
+    }
+
+    private List<Entry> entries(String key) {
+        return index.getOrDefault(key, List.of());
+    }
+
+    /// The IPv4 addresses of a name's best replicas on the given networks, local ones first.
+    ///
+    /// @param withNodes whether a node's own name counts
+    synchronized List<IpAddress> find(
+            String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
+        List<Entry> sorted = new ArrayList<>(entries(NameEncoding.key(name)));
+        sorted.sort(
+                Comparator.comparing((Entry it) -> !isLocal(it)).thenComparing(it -> it.node.id));
+        return Selection.BEST.select(toReplicas(sorted, name, networks, withNodes), null);
+    }
+
+    /// Like [#find], but returns the replicas of every rank, in no particular order.
+    ///
+    /// @param client its Compose project may hide the services with this name in other projects
+    synchronized List<Replica> replicas(String name, Scope.Network client, boolean withNodes) {
+        List<Entry> entries = entries(NameEncoding.key(name));
+        if (entries.isEmpty()) {
+            return List.of();
+        }
+        Predicate<ServiceId> isRunning =
+                service ->
+                        entries.stream()
+                                .anyMatch(
+                                        it ->
+                                                counts(it, client.matches())
+                                                        && service.equals(it.service()));
+        ServiceId own = ownServices.limitedTo(name, client.names(), client.address(), isRunning);
+        if (own == null) {
+            return toReplicas(entries, name, client.matches(), withNodes);
+        }
+
+        return toReplicas(
+                entries.stream().filter(it -> !own.isNamesakeOf(it.service())).toList(),
+                name,
+                client.matches(),
+                false);
+    }
+
+    private List<Replica> toReplicas(
+            List<Entry> entries,
+            String name,
+            Predicate<ContainerNetwork> networks,
+            boolean withNodes) {
+        List<Replica> replicas = new ArrayList<>(entries.size());
+        for (Entry entry : entries) {
+            if (!counts(entry, networks)) {
+                continue;
+            }
+            boolean isNode = isNode(entry, name);
+            if (withNodes || !isNode) {
+                Readiness state = entry.node.at(entry.address).readiness();
+                Rank node = Rank.on(map, entry.node.id);
+                Rank rank = isNode ? node.atBest(Rank.NODE) : node.with(state);
+                replicas.add(new Replica(entry.address, rank, state, isLocal(entry)));
+            }
+        }
+        return replicas;
+    }
+
+    /// The containers and devices with a [NameEncoding#key], whatever their health.
+    synchronized List<IpAddress> all(String key, Predicate<ContainerNetwork> networks) {
+        return entries(key).stream()
+                .filter(it -> counts(it, networks) && !isNode(it, key))
+                .map(Entry::address)
+                .toList();
+    }
+
+    private boolean isLocal(Entry entry) {
+        return entry.node.id.equals(map.own().id());
+    }
+
+    private boolean isNode(Entry entry, String name) {
+        String node = isLocal(entry) ? map.own().name() : map.name(entry.node.id);
+        return NamedAddress.ofTitle(node).equals(name) && entry.node.at(entry.address).isNode(node);
+    }
+
+    private boolean counts(Entry entry, Predicate<ContainerNetwork> networks) {
+        return (isLocal(entry) || entry.node.id.equals(map.owner(entry.address)))
+                && networks.test(map.cluster().network().around(entry.address));
+    }
+
+    /// Whether any container has an access rule.
+    synchronized boolean hasRules() {
+        return index.containsKey(NameEncoding.PROTECTED);
+    }
+
+    synchronized boolean hasRule(IpAddress address) {
+        return entries(NameEncoding.PROTECTED).stream().anyMatch(it -> it.address.equals(address));
+    }
+
+    synchronized boolean hasNamesUnder(String name, Predicate<ContainerNetwork> networks) {
+        return entries("." + name).stream().anyMatch(it -> counts(it, networks));
+    }
+
+    /// The name of the container or node with this address; null if there is none.
+    synchronized @Nullable String nameOf(IpAddress address) {
+        return at(address).title();
+    }
+
+    /// Whether the container with this address belongs to a Compose project other than this one.
+    synchronized boolean isInOtherProject(IpAddress address, String project) {
+        Node owner = ownerOf(address);
+        String theirs = owner == null ? "" : owner.serviceOf(address).project();
+        return !project.isEmpty()
+                && !theirs.isEmpty()
+                && !theirs.equals(ServiceMarker.hash(project));
+    }
+
+    /// The Compose service of the container with this address; null if it has none.
+    synchronized @Nullable String serviceOf(IpAddress address) {
+        return at(address).serviceName();
+    }
+
+    /// What the owner of this address publishes for it.
+    private PublishedContainer at(IpAddress address) {
+        Node owner = ownerOf(address);
+        return owner == null ? new PublishedContainer(address, List.of()) : owner.at(address);
+    }
+
+    private @Nullable Node ownerOf(IpAddress address) {
+        return nodes.get(Objects.requireNonNullElse(map.owner(address), map.own().id()));
+    }
+
+    /// The containers on these networks whose names are about to arrive.
+    synchronized Set<IpAddress> starting(Predicate<ContainerNetwork> networks) {
+        return entries(NameEncoding.STARTING).stream()
+                .filter(it -> map.agentAnswers(it.node.id) && counts(it, networks))
+                .map(Entry::address)
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import java.util.List;
+import warren.cluster.node.NamedAddress;
+import warren.net.IpAddress;
+
+/// Looks up names as one DNS client would, for diagnostics. Thread-safe.
+public final class NameView {
+    private final NameTable table;
+    private final Scope scope;
+
+    NameView(NameTable table, Scope scope) {
+        this.table = table;
+        this.scope = scope;
+    }
+
+    /// The containers and devices with this name, including those that are unready or unreachable.
+    public List<IpAddress> replicas(String name) {
+        return Zone.containers(NamedAddress.ofTitle(name), table, scope, Selection.EVERY);
+    }
+
+    /// The replicas that a DNS response would contain now.
+    public List<IpAddress> answer(String name) {
+        return Zone.containers(NamedAddress.ofTitle(name), table, scope, Selection.BEST_AND_PEERS);
+    }
+
+    /// The containers and devices with this name on all networks, even hidden networks.
+    public List<IpAddress> everywhere(String name) {
+        return table.all(NameEncoding.key(NamedAddress.ofTitle(name)), _ -> true);
+    }
+
+    /// Whether the name leads to a container on one of the client's non-Warren networks.
+    public boolean isEngineName(String name) {
+        return scope.isEngineName(NamedAddress.ofTitle(name));
+    }
+
+    /// Whether the name belongs to a service of the client's Compose project that does not run,
+    /// while another project's service has the same name.
+    public boolean isReserved(String name) {
+        return Zone.isReserved(NamedAddress.ofTitle(name), table, scope);
+    }
+
+    /// Whether only a suffix such as `.all` gives the name replicas, which DNS finds only with the
+    /// domain.
+    public boolean needsDomain(String name) {
+        return scope.find(table, NamedAddress.ofTitle(name), false, Selection.EVERY).isEmpty()
+                && !replicas(name).isEmpty()
+                && !NamedAddress.ofTitle(name).endsWith("." + Names.SEARCH_DOMAIN);
+    }
+
+    /// Whether the client and this container belong to different Compose projects.
+    public boolean isInOtherProject(IpAddress container) {
+        return scope.networks().stream()
+                .anyMatch(it -> table.isInOtherProject(container, it.names().project().name()));
+    }
+
+    /// The overlay addresses of the nodes with this name.
+    public List<IpAddress> nodes(String name) {
+        List<IpAddress> containers = everywhere(name);
+        return table.replicas(NamedAddress.ofTitle(name), Scope.DEFAULT_NETWORK, true).stream()
+                .map(Replica::address)
+                .filter(it -> !containers.contains(it))
+                .toList();
+    }
+}

@@ -1,0 +1,325 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.base.config.Settings;
+import warren.agent.base.problem.CheckResult;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.device.Device;
+import warren.agent.machine.dns.DnsHandler;
+import warren.agent.machine.dns.DnsHeader;
+import warren.agent.machine.dns.DnsListeners;
+import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.dns.Upstream;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.metrics.Metric;
+import warren.agent.membership.feature.Check;
+import warren.agent.membership.feature.Feature;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.feature.Registry;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.LocalState;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.member.GossipLoop;
+import warren.agent.naming.stable.StableAddresses;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.network.NetworkTable;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.ClusterContainer;
+import warren.control.Diagnosis;
+import warren.control.Routes;
+import warren.control.text.NameText;
+import warren.net.IpAddress;
+
+/// Service discovery: publishes the names of this node's containers and resolves names for them.
+/// [#serve] runs on the reconcile loop; the other methods are thread-safe.
+public final class Names implements AutoCloseable, Feature {
+    private static final Metric DNS_QUERIES_TOTAL =
+            Metric.of(
+                    "warren_dns_queries_total",
+                    "DNS queries: noerror, nxdomain or failed",
+                    "result");
+
+    /// The domain of all containers and nodes. `internal` is reserved for private use.
+    public static final String DOMAIN = "warren.internal";
+
+    /// For `resolv.conf`, ahead of the host's domains. Names under it get the records of short
+    /// names.
+    public static final String SEARCH_DOMAIN = "short." + DOMAIN;
+
+    /// What users call the network of all containers that are not on an isolated one.
+    public static final String COMMON_NETWORK = "warren";
+
+    private final Host host;
+    private final LiveMap map;
+    private final GossipLoop gossip;
+    private final LiveDirectory directory = new LiveDirectory();
+    private final DnsListeners listeners;
+    private final QueryCounter queries = new QueryCounter();
+    private final StableAddresses stable;
+
+    private volatile LocalNames local = LocalNames.NONE;
+    private final NameTable table;
+    private final BiFunction<Container, IpAddress, CompletableFuture<?>> admission;
+
+    /// @param admission completes once the access rule at an address is in force for a container
+    public Names(NodeCore core, BiFunction<Container, IpAddress, CompletableFuture<?>> admission)
+            throws IOException {
+        this.admission = admission;
+        this.host = core.host();
+        this.map = core.map();
+        this.table = new NameTable(map.get());
+        this.gossip = core.gossip();
+        Zone zone = new Zone(core.cluster(), core.config().get(Settings.DNS_IPV6), new Random());
+        var resolver = new Resolver(zone, directory, Resolver.MAX_DELAY);
+        this.stable =
+                new StableAddresses(
+                        host,
+                        map,
+                        new StableServices(directory, this::namesChanged),
+                        core.config().runDirectory());
+        this.listeners =
+                host.openDns(
+                        queries.counting(confined(resolver)),
+                        queries.counting(confined(new StableResolver(resolver, stable))));
+        gossip.names().onChange(stable::wake);
+    }
+
+    /// Keeps the queries of a container that has only internal networks on this host, as Docker
+    /// does.
+    private DnsHandler confined(DnsHandler handler) {
+        Upstream nowhere =
+                query -> CompletableFuture.completedFuture(query.respond(DnsHeader.NXDOMAIN));
+        return (query, client, upstream) -> {
+            NetworkMap now = map.get();
+            boolean internal =
+                    upstream.isExternal()
+                            && client.stream()
+                                    .allMatch(
+                                            it ->
+                                                    now.local().networks().isInternal(it)
+                                                            && now.device(it) == null);
+            return handler.answer(query, client, internal ? nowhere : upstream);
+        };
+    }
+
+    private void namesChanged() {
+        stable.wake();
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.CONTAINERS, _ -> containers());
+        registry.addFindings(Check.CONTAINERS, this::problems);
+        registry.addFindings(Check.CONTAINERS, stable::problems);
+        registry.addMetrics(scrape -> scrape.addAll(DNS_QUERIES_TOTAL, queries.counts()));
+    }
+
+    /// Publishes the names of the map's containers. Waits for neither the kernel nor a loop.
+    public synchronized void publish() {
+        NetworkMap now = map.get();
+        String name = NamedAddress.ofTitle(now.own().name());
+        IpAddress address = now.local().addresses().host();
+        NamedAddress self =
+                address != null && NamedAddress.isName(name)
+                        ? new NamedAddress(name, address)
+                        : null;
+        LocalNames next =
+                local.next(
+                        now.cluster().network(),
+                        now.local().containers().stream()
+                                .filter(
+                                        it ->
+                                                now.local().networks().displacedAt(it.address())
+                                                        == null)
+                                .toList(),
+                        now.local().admittedDevices(),
+                        self,
+                        host.nanoTime());
+        local = next;
+        gossip.names().publish(next.published()); // each time, because a busy loop may drop it
+        stable.wake();
+    }
+
+    /// Publishes the map's containers and answers their queries. Their links must be configured.
+    public void serve() {
+        publish();
+        stable.resume();
+        LocalState now = map.get().local();
+        listeners.serve(now.containers(), !now.devices().isEmpty());
+    }
+
+    private final class LiveDirectory implements Resolver.Directory {
+        /// Updated by the first query after a change.
+        @Override
+        public NameTable table() {
+            synchronized (table) { // so that older inputs never replace newer ones
+                Map<NodeId, List<NamedAddress>> others = gossip.names().all();
+                table.update(map.get(), local.published(), others);
+            }
+            return table;
+        }
+
+        @Override
+        public Scope scope(List<IpAddress> client) {
+            return local.scope(map.get().cluster().network(), client);
+        }
+
+        @Override
+        public boolean isStarting(List<IpAddress> client) {
+            return !Collections.disjoint(local.starting(), client);
+        }
+
+        @Override
+        public CompletableFuture<?> admission(List<IpAddress> client, IpAddress target) {
+            Container source = local.source(map.get().cluster().network(), client, target);
+            return source == null
+                    ? CompletableFuture.completedFuture(true)
+                    : admission.apply(source, target);
+        }
+
+        @Override
+        public boolean isSynchronized() {
+            return gossip.names().isCurrent();
+        }
+    }
+
+    /// The names as one client sees them.
+    ///
+    /// @param client the addresses of a container or device on any node; empty for a node
+    public NameView viewOf(List<IpAddress> client) {
+        OverlayNetwork overlay = map.get().cluster().network();
+        Scope scope = client.isEmpty() ? Scope.HOST : local.scope(overlay, client);
+        return new NameView(
+                directory.table(),
+                scope.networks().isEmpty() ? Scope.ofRemote(overlay, client) : scope);
+    }
+
+    /// Sends a real DNS query from inside a container. Blocks.
+    ///
+    /// @return why the query has failed; null if it has succeeded
+    public @Nullable String queryFailure(Container client, String name, int type) {
+        try {
+            byte[] response = listeners.queryFrom(client, DnsQuery.of(name, type, false));
+            return DnsHeader.answerCount(response) > 0 ? null : "the response has no address";
+        } catch (IOException e) {
+            return Objects.requireNonNullElse(e.getMessage(), "port unreachable");
+        }
+    }
+
+    /// The containers and devices that an entry of an access rule names, according to gossip.
+    ///
+    /// @param key see [ClientNames]
+    public List<IpAddress> clients(String key, ContainerNetwork network) {
+        return directory.table().all(key, network::equals);
+    }
+
+    /// The containers of all nodes that have an access rule.
+    public List<IpAddress> withRules() {
+        return directory.table().all(NameEncoding.PROTECTED, _ -> true);
+    }
+
+    public @Nullable String nameOf(IpAddress address) {
+        return directory.table().nameOf(address);
+    }
+
+    /// The Compose service of the container with this address; null if it has none.
+    public @Nullable String serviceOf(IpAddress address) {
+        return directory.table().serviceOf(address);
+    }
+
+    /// The name for which a container on this node has a stable address; null if there is none.
+    public @Nullable String stableName(IpAddress address) {
+        String service = stable.given().nameOf(address);
+        return service == null ? null : service + StableResolver.SUFFIX;
+    }
+
+    /// The `NAME` of `NAME.vip.warren.internal`, as a user may type it; null for any other name.
+    public static @Nullable String stableService(String name) {
+        return NameText.spellings(name.toLowerCase(Locale.ROOT)).stream()
+                .flatMap(it -> Stream.ofNullable(StableResolver.serviceOf(it)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Null unless the name is `NAME.vip.warren.internal`, and the container has looked it up.
+    public @Nullable IpAddress stableAddress(Container client, String name) {
+        String service = stableService(name);
+        return service == null ? null : stable.given().addressOf(client, service);
+    }
+
+    /// Whether a container, device or node on that network has the name.
+    public boolean isTaken(String name, ContainerNetwork network) {
+        return !directory.table().find(NamedAddress.ofTitle(name), network::equals, true).isEmpty();
+    }
+
+    /// `warren`, the name of a named network, or the subnet of another isolated one.
+    public String title(ContainerNetwork network) {
+        return title(network, gossip.networks().table());
+    }
+
+    public static String title(ContainerNetwork network, NetworkTable networks) {
+        if (network.isCommon()) {
+            return COMMON_NETWORK;
+        }
+        NetworkEntry.Definition named = networks.owner(network.number());
+        return named == null ? network.toString() : named.name();
+    }
+
+    public List<ClusterContainer> containers() {
+        return new ContainerList(map.get(), gossip.networks().table())
+                .of(local, gossip.names().all());
+    }
+
+    /// Why this node's resolver does not serve its devices; null if it does.
+    public @Nullable Diagnosis deviceProblem() {
+        String cause = listeners.deviceProblem();
+        return cause == null ? null : NameProblems.devicesUnserved(cause);
+    }
+
+    /// What keeps containers and devices from resolving names, one sentence each.
+    public List<Diagnosis> problems() {
+        List<Diagnosis> all = new ArrayList<>();
+        Stream.ofNullable(deviceProblem()).forEach(all::add);
+        listeners.problems().forEach(cause -> all.add(DnsCheck.notListening(cause)));
+        for (Device device : local.devices().values()) {
+            ContainerNetwork network = map.get().cluster().network().around(device.address());
+            String name = NamedAddress.ofTitle(device.name());
+            if (directory.table().find(name, network::equals, false).size() > 1) {
+                all.add(NameProblems.sharedWithDevice(device.name()));
+            }
+        }
+        long unnamed = local.missedNames(gossip.names().omitted());
+        if (unnamed > 0) {
+            all.add(NameProblems.tooMany(unnamed));
+        }
+        return all;
+    }
+
+    /// Tests DNS from inside the containers, for `warren doctor`. Blocks.
+    public List<CheckResult> check() {
+        return new DnsCheck(listeners).run(local);
+    }
+
+    /// To be called when the reconcile loop has ended.
+    @Override
+    public void close() throws IOException {
+        try (stable) {
+            listeners.close();
+        }
+    }
+}

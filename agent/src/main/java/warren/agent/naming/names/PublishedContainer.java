@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.Share;
+import warren.cluster.node.NamedAddress;
+import warren.net.IpAddress;
+
+/// What a node publishes for one address, decoded from the names that [NameEncoding] gives it. The
+/// names can arrive separately, so any of them may be missing. Immutable.
+public record PublishedContainer(IpAddress address, List<String> names) {
+    /// @param published all names of one node
+    public static Map<IpAddress, PublishedContainer> decode(List<NamedAddress> published) {
+        Map<IpAddress, PublishedContainer> all = new HashMap<>();
+        published.stream()
+                .collect(groupingBy(NamedAddress::address, mapping(NamedAddress::name, toList())))
+                .forEach(
+                        (address, names) ->
+                                all.put(
+                                        address,
+                                        new PublishedContainer(address, List.copyOf(names))));
+        return all;
+    }
+
+    /// The container's own name; null if it has not arrived.
+    @Nullable String title() {
+        return NameEncoding.title(names);
+    }
+
+    /// Whether the address is that of the node itself. A container with its node's name has a
+    /// second name, such as [NameEncoding#NOT_THE_NODE].
+    boolean isNode(String nodeName) {
+        return names.size() == 1 && names.getFirst().equals(NamedAddress.ofTitle(nodeName));
+    }
+
+    /// Whether the container is attached, and its names will follow.
+    boolean awaitsNames() {
+        return names.contains(NameEncoding.STARTING);
+    }
+
+    /// The worst state among the markers.
+    Readiness readiness() {
+        Readiness worst = awaitsNames() ? Readiness.STARTING : Readiness.READY;
+        for (String name : names) {
+            Readiness state = NameEncoding.STATES.getOrDefault(name, worst);
+            worst = state.compareTo(worst) > 0 ? state : worst;
+        }
+        return worst;
+    }
+
+    /// False while the health check fails, even if the container is also stopping.
+    public boolean isHealthy() {
+        return !names.contains(NameEncoding.UNHEALTHY);
+    }
+
+    boolean passesHealthCheck() {
+        return names.contains(NameEncoding.HEALTHY);
+    }
+
+    public List<Share> shares() {
+        return names.stream().map(ShareMarker::parse).filter(Objects::nonNull).toList();
+    }
+
+    /// The hashes of the Compose project and service.
+    ServiceId service() {
+        return ServiceMarker.read(names);
+    }
+
+    /// Which of the names is the Compose service; null if none is.
+    @Nullable String serviceName() {
+        String hash = service().name();
+        return names.stream()
+                .filter(it -> ServiceMarker.hash(it).equals(hash))
+                .findFirst()
+                .orElse(null);
+    }
+}

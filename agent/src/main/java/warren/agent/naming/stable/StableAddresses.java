@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.stable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.host.Loop;
+import warren.agent.machine.translation.AddressTranslator;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.NetworkMap;
+import warren.control.Diagnosis;
+import warren.net.IpAddress;
+
+/// Keeps the stable addresses of this node's containers current. The public methods are
+/// thread-safe. The work runs on the loop `stable`, which starts only when a container has such an
+/// address.
+@SuppressWarnings("ReferenceEquality") // the map is replaced when it changes
+public final class StableAddresses implements AutoCloseable {
+    /// New names wake the loop at once. It polls for nodes that become unreachable.
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private record Query(
+            List<IpAddress> client, String name, CompletableFuture<IpAddress> result) {}
+
+    private final Host host;
+    private final LiveMap map;
+    private final Services services;
+    private final AddressTranslator translator;
+    private final StableFile file;
+    private final Loop loop;
+    private final long startNanos;
+    private final AtomicBoolean started = new AtomicBoolean();
+    private final AtomicBoolean outdated = new AtomicBoolean();
+
+    /// The DNS server's quota limits the length of this queue.
+    private final Queue<Query> queries = new ConcurrentLinkedQueue<>();
+
+    private final Map<StableClient, ClientSchedule> clients = new LinkedHashMap<>();
+    private @Nullable NetworkMap lastMap;
+    private long lastRunNanos;
+    private volatile List<Diagnosis> problems = List.of();
+
+    public StableAddresses(Host host, LiveMap map, Services services, Path runDirectory) {
+        this.host = host;
+        this.map = map;
+        this.services = services;
+        this.translator = host.openTranslator();
+        this.file = new StableFile(RuntimeBackup.in(runDirectory).directory());
+        this.startNanos = host.nanoTime();
+        this.lastRunNanos = startNanos;
+        this.loop = host.loop("stable", this::run);
+    }
+
+    /// Continues the work of the previous agent. Call it once the containers' names are known.
+    public void resume() {
+        if (!file.entries().isEmpty()) {
+            start();
+        }
+    }
+
+    private void start() {
+        if (started.compareAndSet(false, true)) {
+            for (StableFile.Entry entry : file.entries()) {
+                clients.put(StableClient.restore(entry), new ClientSchedule(host.nanoTime()));
+            }
+            loop.start();
+        }
+    }
+
+    /// Completes once the address works in the client's namespace, and fails if it cannot. Does not
+    /// block.
+    ///
+    /// @param client the addresses of all attachments in one namespace
+    public CompletableFuture<IpAddress> addressOf(List<IpAddress> client, String name) {
+        var query = new Query(client, name, new CompletableFuture<>());
+        queries.add(query);
+        start();
+        runSoon();
+        return query.result;
+    }
+
+    /// Call it when names or containers have changed. Does not block.
+    public void wake() {
+        if (started.get() && !outdated.getAndSet(true)) {
+            runSoon();
+        }
+    }
+
+    private void runSoon() {
+        loop.offer(() -> loop.dueBy(host.nanoTime()));
+    }
+
+    /// The stable addresses that this node's containers have been given.
+    public GivenAddresses given() {
+        return new GivenAddresses(file.entries());
+    }
+
+    public List<Diagnosis> problems() {
+        return problems;
+    }
+
+    private long run(long nowNanos) {
+        NetworkMap now = map.get();
+        boolean changed = outdated.getAndSet(false) || now != lastMap || isCatchingUp(lastRunNanos);
+        lastMap = now;
+        lastRunNanos = nowNanos;
+        if (changed) {
+            clients.keySet().removeIf(it -> !it.track(now.local().containers(), translator));
+        }
+        Map<StableClient, List<Query>> asked = takeQueries(now, nowNanos);
+        try {
+            boolean updated = update(now, changed, asked.keySet(), nowNanos);
+            if (changed || updated) {
+                file.set(
+                        clients.keySet().stream()
+                                .flatMap(it -> Stream.ofNullable(it.entry()))
+                                .toList());
+            }
+            file.flush(nowNanos);
+        } finally {
+            asked.forEach((client, list) -> list.forEach(it -> answer(client, it, nowNanos)));
+        }
+        problems = findProblems(nowNanos);
+        return host.nanoTime() + (clients.isEmpty() ? IDLE_NANOS : POLL_NANOS);
+    }
+
+    /// Whether the agent has started so recently that it needs a [CatchUp].
+    private boolean isCatchingUp(long nanos) {
+        return nanos - startNanos < NetworkMap.CATCH_UP.toNanos();
+    }
+
+    private Map<StableClient, List<Query>> takeQueries(NetworkMap now, long nowNanos) {
+        Map<StableClient, List<Query>> asked = new HashMap<>();
+        for (int left = queries.size(); left > 0; left--) {
+            Query query = queries.remove();
+            List<Container> attached =
+                    query.client.stream()
+                            .flatMap(it -> Stream.ofNullable(now.container(it)))
+                            .toList();
+            if (attached.isEmpty()) {
+                query.result.completeExceptionally(
+                        new IOException("the container is not attached"));
+                continue;
+            }
+            StableClient client =
+                    clients.keySet().stream()
+                            .filter(it -> attached.stream().anyMatch(it::owns))
+                            .findFirst()
+                            .orElseGet(StableClient::new);
+            ClientSchedule schedule =
+                    clients.computeIfAbsent(client, _ -> new ClientSchedule(nowNanos));
+            client.claim(attached);
+            if (!client.add(query.name)) {
+                schedule.refused(
+                        StableProblems.tooMany(attached.getFirst().title(), query.name), nowNanos);
+            }
+            asked.computeIfAbsent(client, _ -> new ArrayList<>()).add(query);
+        }
+        asked.keySet().stream()
+                .filter(it -> !it.track(now.local().containers(), translator))
+                .forEach(clients::remove);
+        return asked;
+    }
+
+    private void answer(StableClient client, Query query, long nowNanos) {
+        ClientSchedule schedule = clients.get(client);
+        IpAddress address = client.workingAddress(query.name);
+        if (schedule != null && address != null) {
+            query.result.complete(address);
+        } else if (schedule != null && schedule.awaitsRetry(nowNanos)) {
+            queries.add(query);
+        } else {
+            query.result.completeExceptionally(new IOException("the address is not available"));
+        }
+    }
+
+    /// Returns whether any namespace needed an update.
+    private boolean update(
+            NetworkMap now, boolean changed, Set<StableClient> asking, long nowNanos) {
+        CatchUp catchUp =
+                isCatchingUp(nowNanos) ? CatchUp.of(now, services.isCurrent()) : CatchUp.done(now);
+        Map<StableClient, StableClient.Plan> due = new LinkedHashMap<>();
+        clients.forEach(
+                (client, schedule) -> {
+                    boolean asks = asking.contains(client);
+                    boolean verify = schedule.isVerificationDue(asks, nowNanos);
+                    boolean wanted =
+                            asks || (changed && !services.isStarting(client.ownAddresses()));
+                    StableClient.Plan plan =
+                            verify || (wanted && !schedule.isFailing())
+                                    ? client.plan(services, catchUp)
+                                    : null;
+                    if (plan != null && (verify || plan.hasChanges())) {
+                        due.put(client, plan);
+                    } else if (plan != null) {
+                        client.applied(plan, true);
+                    }
+                });
+        if (due.isEmpty()) {
+            return false;
+        }
+        Map<AddressTranslator.Update, AddressTranslator.Failure> failures =
+                translator.apply(due.values().stream().map(StableClient.Plan::update).toList());
+        due.forEach((client, plan) -> finish(client, plan, failures.get(plan.update()), nowNanos));
+        return true;
+    }
+
+    private void finish(
+            StableClient client,
+            StableClient.Plan plan,
+            AddressTranslator.@Nullable Failure failure,
+            long nowNanos) {
+        ClientSchedule schedule = Objects.requireNonNull(clients.get(client));
+        String title = client.title();
+        if (failure == null) {
+            client.applied(plan, true);
+            schedule.succeeded(nowNanos);
+        } else if (failure.onlyFlows()) {
+            client.applied(plan, false);
+            schedule.failed(StableProblems.flowsNotMoved(title, failure.reason()), nowNanos);
+        } else {
+            client.failed();
+            schedule.failed(StableProblems.notInstalled(title, failure.reason()), nowNanos);
+        }
+    }
+
+    private List<Diagnosis> findProblems(long nowNanos) {
+        List<Diagnosis> found = new ArrayList<>();
+        clients.forEach(
+                (client, schedule) -> {
+                    Diagnosis failure = schedule.lastingFailure(nowNanos);
+                    if (failure != null && translator.identify(client.path()) != null) {
+                        found.add(failure);
+                    }
+                    Optional.ofNullable(schedule.recentRefusal(nowNanos)).ifPresent(found::add);
+                });
+        return List.copyOf(found);
+    }
+
+    /// Leaves the rules in place, so that the addresses keep working without an agent.
+    @Override
+    public void close() {
+        if (started.getAndSet(true)) {
+            loop.stop(Loop.TIMEOUT);
+        }
+    }
+}

@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/// The codes and wording of the problems that a node can report.
-@NullMarked
-package warren.agent.problem;
-
-import org.jspecify.annotations.NullMarked;

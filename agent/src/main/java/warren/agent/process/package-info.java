@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-/// Starts the processes that outlive the agent, the userspace tunnel and the relay, and tracks
-/// which build they run.
-@NullMarked
-package warren.agent.process;
-
-import org.jspecify.annotations.NullMarked;

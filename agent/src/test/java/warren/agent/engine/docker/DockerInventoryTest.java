@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.engine.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.Readiness;
+
+class DockerInventoryTest {
+    private static final String A = DockerPlugin.key("a");
+    private static final String B = DockerPlugin.key("b");
+
+    private final FakeDocker docker = new FakeDocker();
+    private final List<Runnable> requests = new ArrayList<>();
+    private final List<Runnable> results = new ArrayList<>();
+    private final DockerInventory inventory =
+            new DockerInventory(docker, requests::add, results::add, () -> 0, Map::of);
+
+    /// A container on `warren`, with extra endpoint fields, and on a bridge.
+    private void container(String id, String name, String fields) {
+        docker.answers.put(
+                "/containers/" + id + "/json",
+                """
+    {"Name":"/%2$s","State":{"Health":{"Status":"starting"}},
+     "Config":{"Labels":{"com.docker.compose.service":"label"}},
+     "NetworkSettings":{"Networks":{"warren":{"EndpointID":"%1$s"%3$s},
+       "bridge":{"EndpointID":"x","Aliases":["never"]},
+       "local":{"EndpointID":"y","NetworkID":"n","Aliases":["Local-%1$s"]}}}}"""
+                        .formatted(id, name, fields));
+    }
+
+    private void completeLast() {
+        requests.removeLast().run();
+        results.removeLast().run();
+    }
+
+    private Map<String, ContainerNames> names() {
+        return inventory.names(Set.of(A, B), inventory.shares(Set.of(A, B)));
+    }
+
+    @Test
+    void readsOldAndNewApiVersions() {
+        container(
+                "a",
+                "web",
+                ",\"Aliases\":[\"5a1e\",\"host\"],\"Links\":[\"db\",\"db:SQL\",\"/db:/web/old\"]");
+        container("b", "db", ",\"Aliases\":null,\"DNSNames\":[\"db\",\"s3.test\"]");
+        inventory.resync(Set.of("a", "b"));
+        completeLast();
+        assertEquals(Map.of(), names(), "the bridge's other names are not known yet");
+        completeLast();
+        Set<String> local = Set.of("local-a", "local-b");
+        assertEquals(
+                Map.of(
+                        A,
+                        new ContainerNames(
+                                "web",
+                                List.of("5a1e", "host"),
+                                "warren",
+                                new Availability(true, Readiness.STARTING, List.of(), true),
+                                Map.of("db", "db", "sql", "db", "old", "db"),
+                                local),
+                        B,
+                        new ContainerNames(
+                                "db",
+                                List.of("s3.test"),
+                                "warren",
+                                new Availability(true, Readiness.STARTING, List.of(), true),
+                                Map.of(),
+                                local)),
+                names());
+    }
+
+    @Test
+    void aSlowContainerDoesNotDelayAnother() {
+        container("b", "db", "");
+        inventory.resync(Set.of("a"));
+        inventory.apply(new DockerEvent("connect", "b", "w"));
+        completeLast();
+        assertEquals(Set.of(B), names().keySet());
+    }
+
+    @Test
+    void aChangeDuringAnInspectionIsNotLost() {
+        container("a", "old", "");
+        inventory.apply(new DockerEvent("start", "a", ""));
+        requests.removeLast().run();
+        container("a", "new", "");
+        inventory.apply(new DockerEvent("rename", "a", ""));
+        results.removeLast().run();
+        completeLast();
+        assertEquals(List.of("new"), names().values().stream().map(ContainerNames::title).toList());
+    }
+
+    private void service(String id, String name, String networks) {
+        docker.answers.put(
+                "/containers/" + id + "/json",
+                """
+    {"Name":"/one-%1$s-1","State":{"StartedAt":"0001-01-01T00:00:00Z"},"NetworkSettings":{"Networks":{%2$s}},
+     "Config":{"Labels":{"com.docker.compose.project":"one","com.docker.compose.service":"%1$s","com.docker.compose.oneoff":"False"}}}"""
+                        .formatted(name, networks));
+    }
+
+    @Test
+    void aCreatedServiceIsInspectedAgainWhenItsProjectStarts() {
+        service(
+                "a",
+                "app",
+                "\"warren\":{\"EndpointID\":\"a\"},\"one_default\":{\"EndpointID\":\"x\"}");
+        service("b", "cache", "\"warren\":{\"EndpointID\":\"\"}");
+        for (String id : List.of("a", "b")) {
+            inventory.apply(new DockerEvent("create", id, ""));
+            completeLast();
+        }
+        assertEquals(Set.of("app"), names().get(A).project().neighbours(), "no common bridge yet");
+        service(
+                "b",
+                "cache",
+                "\"warren\":{\"EndpointID\":\"\"},\"one_default\":{\"EndpointID\":\"\"}");
+        inventory.apply(new DockerEvent("start", "a", ""));
+        while (!requests.isEmpty()) {
+            completeLast();
+        }
+        assertEquals(Set.of("app", "cache"), names().get(A).project().neighbours());
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.engine.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import warren.agent.machine.container.Lease;
+import warren.net.IpAddress;
+
+class LeaseMatcherTest {
+    private static final IpAddress OLD = IpAddress.parse("10.100.0.1");
+    private static final IpAddress WEB = IpAddress.parse("10.100.0.2");
+    private static final IpAddress DB = IpAddress.parse("10.100.0.3");
+
+    private final FakeDocker docker = new FakeDocker();
+
+    private List<IpAddress> match(String name, String... unresponsive) throws IOException {
+        for (String container : unresponsive) {
+            docker.answers.put("/containers/" + container + "/json", "");
+        }
+        return new LeaseMatcher(docker, Runnable::run, Duration.ZERO)
+                .match(
+                        name,
+                        List.of(new Lease(OLD, "old"), new Lease(WEB, "web"), new Lease(DB, "db")),
+                        Set.of());
+    }
+
+    @Test
+    void aNameInTheRequestDecides() throws IOException {
+        assertEquals(List.of(WEB), match("web", "db"));
+        assertEquals(List.of(), match("new", "db"));
+    }
+
+    @Test
+    void withoutANameOnlyLockedContainersMatch() throws IOException {
+        assertEquals(List.of(), match(""));
+        assertEquals(List.of(WEB, DB), match("", "db", "web"));
+    }
+
+    @Test
+    void aGrantedAddressIsNotGuessed() throws IOException {
+        var matcher = new LeaseMatcher(docker, Runnable::run, Duration.ZERO);
+        List<Lease> leases =
+                List.of(new Lease(OLD, ""), new Lease(WEB, "web"), new Lease(DB, "db"));
+        docker.answers.put("/containers/web/json", "");
+        assertEquals(List.of(WEB), matcher.match("", leases, Set.of(OLD, WEB)));
+        docker.answers.put("/containers/db/json", "");
+        assertEquals(List.of(DB), matcher.match("", leases, Set.of(OLD, WEB)));
+    }
+
+    @Test
+    void aSwapIsCompleted() throws IOException {
+        docker.answers.put("/containers/web/json", "{\"State\":{\"Status\":\"running\"}}");
+        assertEquals(List.of(DB, WEB), match("", "db"));
+    }
+
+    @Test
+    void aStartingDaemonGetsTheNewestLeasesFirst() throws IOException {
+        assertEquals(List.of(DB, WEB, OLD), match("", "-", "old", "web", "db"));
+    }
+}

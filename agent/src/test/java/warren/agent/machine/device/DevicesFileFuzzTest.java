@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.device;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import warren.net.IpAddress;
+import warren.net.PresharedKey;
+import warren.net.PrivateKey;
+import warren.net.PublicKey;
+
+final class DevicesFileFuzzTest {
+    private static final String SECRET = "QUJDREVGR0hJSktMTU5PUFFSU1RVVldYWVphYmNkZWY=";
+
+    private static final byte[] VALID =
+            new DevicesFile(
+                            "ab",
+                            PrivateKey.ofBase64(SECRET),
+                            List.of(
+                                    device("a", 1, null),
+                                    device("b", 2, Instant.ofEpochSecond(2_000_000_000))))
+                    .encode();
+
+    private static Device device(String name, int number, Instant expires) {
+        byte[] key = new byte[32];
+        key[0] = (byte) number;
+        return new Device(
+                name,
+                new PublicKey(key),
+                PresharedKey.ofBase64(SECRET),
+                IpAddress.parse("10.100.0." + number),
+                "warren",
+                expires);
+    }
+
+    /// Each three bytes of the input replace one byte of a valid file.
+    @FuzzTest
+    void edited(byte[] edits) {
+        byte[] file = VALID.clone();
+        for (int i = 0; i + 2 < edits.length; i += 3) {
+            file[((edits[i] & 0xff) << 8 | (edits[i + 1] & 0xff)) % file.length] = edits[i + 2];
+        }
+        check(file);
+    }
+
+    @Test
+    void everyTruncationAndEveryMissingQuoteIsRefused() {
+        String text = new String(VALID, StandardCharsets.UTF_8);
+        assertTrue(check(VALID));
+        for (int at = 0; at < VALID.length; at++) {
+            assertFalse(check(Arrays.copyOf(VALID, at)));
+            if (text.charAt(at) == '"') {
+                assertFalse(
+                        check(
+                                new StringBuilder(text)
+                                        .deleteCharAt(at)
+                                        .toString()
+                                        .getBytes(StandardCharsets.UTF_8)));
+            }
+        }
+    }
+
+    /// Returns whether the file is valid.
+    private static boolean check(byte[] file) {
+        DevicesFile parsed;
+        try {
+            parsed = DevicesFile.parse(file);
+        } catch (IllegalArgumentException e) {
+            assertFalse(e.getMessage().contains(SECRET.substring(4, 16)), e.getMessage());
+            return false;
+        }
+        assertEquals(parsed, DevicesFile.parse(parsed.encode()));
+        return true;
+    }
+}

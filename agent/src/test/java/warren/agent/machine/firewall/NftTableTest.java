@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import warren.agent.machine.firewall.Rulesets.Use;
+import warren.agent.machine.process.Tool;
+import warren.linux.namespace.NetworkNamespace;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// The table in a network namespace of the test's own. `nft` is the real one, behind a script that
+/// rejects chosen input as a kernel without some feature would.
+@Tag("root")
+class NftTableTest {
+    @TempDir Path directory;
+
+    private interface Steps {
+        void run(NftTable table) throws IOException;
+    }
+
+    private void inNamespace(Steps steps) throws IOException {
+        reject("nothing at all");
+        try (var here = NetworkNamespace.createUnnamed();
+                NftTable table = newTable()) {
+            here.run(
+                    () -> {
+                        steps.run(table);
+                        return true;
+                    });
+        }
+    }
+
+    private NftTable newTable() {
+        return new NftTable(
+                new Nft(directory.resolve("nft").toString()), directory.resolve("ruleset"));
+    }
+
+    private void reject(String text) throws IOException {
+        Path script =
+                Files.writeString(
+                        directory.resolve("nft"),
+                        """
+                #!/bin/sh
+                input=$(cat)
+                case $input in *'%s'*) echo 'Error: rejected' >&2; exit 1 ;; esac
+                printf '%%s\\n' "$input" | nft "$@"
+                """
+                                .formatted(text));
+        assertTrue(script.toFile().setExecutable(true));
+    }
+
+    private static String nft(String command) throws IOException {
+        return Tool.run("", ("nft " + command).split(" "));
+    }
+
+    static Stream<String> damage() {
+        return Stream.of(
+                "flush ruleset",
+                "flush chain inet warren wr_prerouting",
+                "insert rule inet warren wr_underlay accept",
+                "add element inet warren wr_inside { eth0 }",
+                "add chain inet warren wr_prerouting { policy drop ; }",
+                "add table inet warren { flags dormant ; }");
+    }
+
+    @Test
+    void loadsAThousandDevicesThatExpire() throws IOException {
+        IpPrefix network = IpPrefix.parse("10.100.0.0/16");
+        List<NftRuleset.DeviceFilter> all =
+                IntStream.range(0, 1024)
+                        .mapToObj(
+                                i ->
+                                        new NftRuleset.DeviceFilter(
+                                                IpAddress.v4(0x0a640400 + i),
+                                                network,
+                                                network.address(),
+                                                Instant.ofEpochSecond(4_000_000_000L + i)))
+                        .toList();
+        NftScript script = new NftScript(Map.of("drop", "drop"));
+        DeviceRules.addFilters(script, new NftRuleset.Devices(51823, null, all));
+        inNamespace(
+                _ -> {
+                    Nft.SYSTEM.load(script.text());
+                    assertTrue(nft("list chain inet warren wr_expired").contains("10.100.7.255"));
+                });
+    }
+
+    @Test
+    void loadsOnlyWhenTheRulesChange() throws IOException {
+        inNamespace(
+                table -> {
+                    assertEquals(Set.of(), table.checkSupport());
+                    assertEquals("", nft("list ruleset"));
+                    assertFalse(table.isIntact());
+                    table.set(Rulesets.FULL);
+                    assertTrue(table.isIntact());
+                    String listed = nft("-a list ruleset"); // a new table has a new handle
+                    assertTrue(listed.contains("10.100.4.2"), listed);
+                    table.set(Rulesets.FULL);
+                    assertEquals(listed, nft("-a list ruleset"));
+                    table.set(Rulesets.without(Use.CONTAINERS));
+                    assertFalse(nft("list ruleset").contains("10.100.4.2"));
+                    table.remove();
+                    table.remove();
+                    assertEquals("", nft("list ruleset"));
+                    assertFalse(Files.exists(directory.resolve("ruleset")));
+                });
+    }
+
+    @ParameterizedTest
+    @MethodSource("damage")
+    void aDamagedTableIsNeverKeptAndIsRestored(String damage) throws IOException {
+        inNamespace(
+                table -> {
+                    table.set(Rulesets.FULL);
+                    String listed = nft("list ruleset");
+                    nft(damage);
+                    assertFalse(table.isIntact());
+                    reject("warren");
+                    // The expected fingerprint comes from memory first, then from the file.
+                    for (int attempt = 0; attempt < 2; attempt++) {
+                        assertThrows(IOException.class, () -> table.set(Rulesets.FULL));
+                        assertFalse(table.isIntact());
+                    }
+                    reject("nothing at all");
+                    table.set(Rulesets.FULL);
+                    assertEquals(listed, nft("list ruleset"));
+                });
+    }
+
+    @Test
+    void anIntactTableStaysInUseWhileNftRejectsTheRules() throws IOException {
+        inNamespace(
+                table -> {
+                    table.set(Rulesets.FULL);
+                    reject("warren");
+                    nft("add table ip other");
+                    table.set(Rulesets.FULL);
+                    assertTrue(table.isIntact());
+                    String reason = table.rejection().evidence().getFirst();
+                    assertTrue(reason.endsWith("Error: rejected"), reason);
+                    try (NftTable restarted = newTable()) {
+                        restarted.set(Rulesets.without(Use.RELAY, Use.CONTAINERS));
+                        assertTrue(restarted.isIntact());
+                    }
+                    reject("nothing at all");
+                    table.set(Rulesets.FULL);
+                    assertNull(table.rejection());
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CONTAINERS, true",
+        "BORROWED, true",
+        "ISOLATION, true",
+        "VXLAN, false",
+        "SERVED, false"
+    })
+    void aTableThatEnforcesTooLittleIsNotAdopted(Use use, boolean added) throws IOException {
+        inNamespace(
+                table -> {
+                    NftRuleset wanted = added ? Rulesets.FULL : Rulesets.without(use);
+                    table.set(added ? Rulesets.without(use) : Rulesets.FULL);
+                    reject("warren");
+                    assertThrows(IOException.class, () -> table.set(wanted));
+                    assertTrue(table.isIntact());
+                    try (NftTable restarted = newTable()) {
+                        assertThrows(IOException.class, () -> restarted.set(wanted));
+                        assertFalse(restarted.isIntact());
+                    }
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "counter name, NAMED_COUNTERS",
+        "counter, COUNTERS NAMED_COUNTERS",
+        "reject, REJECT EARLY_REJECT",
+        "type nat, MASQUERADE EARLY_REJECT",
+        "fib, FIB EARLY_REJECT",
+        "tcp reset, EARLY_REJECT",
+        "port set, PORT_REWRITING"
+    })
+    void aMissingFeatureDisablesOnlyItself(String syntax, String features) throws IOException {
+        var expected =
+                Stream.of(features.split(" ")).map(NftFeature::valueOf).collect(Collectors.toSet());
+        inNamespace(
+                table -> {
+                    reject(syntax);
+                    assertEquals(expected, table.checkSupport());
+                    table.set(Rulesets.FULL);
+                    assertEquals(expected, table.missing());
+                    assertTrue(nft("list ruleset").contains("10.100.4.2"));
+                    reject("nothing at all");
+                    table.set(Rulesets.without(Use.RELAY));
+                    assertEquals(Set.of(), table.missing());
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ct state, CONFIG_NFT_CT", "table inet, CONFIG_NF_TABLES_INET"})
+    void namesAMissingRequiredFeature(String syntax, String option) throws IOException {
+        inNamespace(
+                table -> {
+                    reject(syntax);
+                    String message =
+                            assertThrows(IOException.class, table::checkSupport).getMessage();
+                    assertTrue(
+                            message.contains(option) && !message.contains("install nftables"),
+                            message);
+                });
+    }
+
+    @Test
+    void aNewContainerOnlyUpdatesAnIntactTable() throws IOException {
+        inNamespace(
+                table -> {
+                    table.set(Rulesets.FULL);
+                    int since = table.countingSince();
+                    table.set(Rulesets.withContainers(1));
+                    assertTrue(table.isIntact() && nft("list ruleset").contains("10.100.5.0"));
+                    assertEquals(since, table.countingSince());
+
+                    nft("add element inet warren wr_inside { intruder }");
+                    table.set(Rulesets.withContainers(2));
+                    assertFalse(nft("list ruleset").contains("intruder"));
+
+                    table.set(Rulesets.FULL);
+                    assertFalse(
+                            nft("list ruleset").contains("10.100.5.0"),
+                            "a removal loads the table");
+
+                    table.set(Rulesets.without(Use.CONTAINERS));
+                    table.set(Rulesets.FULL);
+                    assertTrue(
+                            nft("list ruleset").contains("wr_from_container"), "so does the first");
+                });
+    }
+}

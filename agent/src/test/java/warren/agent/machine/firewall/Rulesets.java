@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import warren.agent.machine.kernel.Forwarding;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// Rulesets with any combination of features in use.
+final class Rulesets {
+    enum Use {
+        CONTAINERS,
+        BORROWED,
+        RELAY,
+        VXLAN,
+        ISOLATION,
+        SERVED,
+        DEVICES,
+        ACCESS
+    }
+
+    private static final HostPorts NONE_SERVED = new HostPorts(List.of(), List.of(), 51820, 51821);
+
+    static final NftRuleset FULL = without();
+
+    private Rulesets() {}
+
+    static NftRuleset without(Use... unused) {
+        Set<Use> used = EnumSet.allOf(Use.class);
+        used.removeAll(List.of(unused));
+        return with(used);
+    }
+
+    static NftRuleset with(Set<Use> used) {
+        var sourceFilters =
+                List.of(
+                        new NftRuleset.SourceFilter(
+                                "wr01",
+                                List.of(
+                                        IpAddress.parse("10.100.4.2"),
+                                        IpAddress.parse("fd22::a64:402"))),
+                        new NftRuleset.SourceFilter("wr02", List.of()));
+        var senders =
+                List.of(
+                        sender("192.0.2.2", "10.100.8.0/26", "10.100.8.3/32"),
+                        sender("192.0.2.2", "10.100.9.0/24"),
+                        sender("192.0.2.3"));
+        var isolation =
+                new NftRuleset.Isolation(
+                        prefixes("10.100.192.0/18", "fd22::a64:c000/114"),
+                        prefixes("10.100.200.0/24", "fd22::a64:c800/120"),
+                        prefixes("10.100.200.0/24", "fd22::a64:c800/120"));
+        return new NftRuleset(
+                "tunnel", // a keyword of nft
+                prefixes("10.100.0.0/16", "fd22::/48"),
+                IpPrefix.parse("fd11:0:7::/48"),
+                used.contains(Use.CONTAINERS) ? sourceFilters : List.of(),
+                used.contains(Use.BORROWED)
+                        ? new Forwarding.Borrowed(
+                                List.of("eth0", "$drop;}#"),
+                                new Forwarding.Ipv6Exceptions(List.of("eth1"), List.of("br0")))
+                        : Forwarding.Borrowed.NONE,
+                new NftRuleset.Ports(51820, 40000, used.contains(Use.RELAY) ? 40001 : 0),
+                used.contains(Use.VXLAN) ? senders : List.of(),
+                used.contains(Use.ISOLATION) ? isolation : NftRuleset.Isolation.NONE,
+                used.contains(Use.SERVED)
+                        ? new HostPorts(List.of(9100, 5432), List.of(22), 51820, 51821)
+                        : NONE_SERVED,
+                used.contains(Use.DEVICES) ? devices() : NftRuleset.Devices.NONE,
+                used.contains(Use.ACCESS) ? access() : AccessFilters.NONE,
+                new UnusedAddresses(
+                        List.of(
+                                block("10.100.4.0/26", "10.100.0.0/16"),
+                                block("fd22::a64:400/122", "fd22::/48"),
+                                block("10.100.200.0/29", "10.100.200.0/24")),
+                        isolation.all()),
+                FailClosedMarks.ALL);
+    }
+
+    private static UnusedAddresses.Block block(String prefix, String network) {
+        return new UnusedAddresses.Block(IpPrefix.parse(prefix), IpPrefix.parse(network));
+    }
+
+    private static AccessFilters access() {
+        List<IpAddress> web = List.of(IpAddress.parse("10.100.4.9"), IpAddress.parse("10.100.8.9"));
+        List<AccessFilters.Permit> permits =
+                List.of(
+                        new AccessFilters.Permit(web, List.of("tcp", "udp"), 80, 80),
+                        new AccessFilters.Permit(web, List.of("udp"), 0, 65535),
+                        new AccessFilters.Permit(web, List.of(), 0, 65535),
+                        new AccessFilters.Permit(null, List.of("tcp"), 9187, 9187));
+        return new AccessFilters(
+                IntStream.range(0, 6)
+                        .mapToObj(
+                                i ->
+                                        new AccessFilters.Target(
+                                                "wrdb" + i,
+                                                IpAddress.parse("10.100.30." + i),
+                                                permits))
+                        .toList(),
+                web.subList(0, 1),
+                List.of(IpAddress.parse("10.100.4.7")));
+    }
+
+    private static NftRuleset.Devices devices() {
+        return new NftRuleset.Devices(
+                51823,
+                IpPrefix.parse("10.100.192.0/18"),
+                List.of(
+                        device("10.100.4.8", "10.100.0.0/16", null),
+                        device(
+                                "10.100.200.8",
+                                "10.100.200.0/24",
+                                Instant.ofEpochSecond(4_000_000_000L))));
+    }
+
+    private static NftRuleset.DeviceFilter device(String address, String network, Instant expires) {
+        IpPrefix prefix = IpPrefix.parse(network);
+        return new NftRuleset.DeviceFilter(
+                IpAddress.parse(address), prefix, prefix.address(), expires);
+    }
+
+    /// [#FULL] with further containers.
+    static NftRuleset withContainers(int count) {
+        List<NftRuleset.SourceFilter> all = new ArrayList<>(FULL.containers());
+        for (int i = 0; i < count; i++) {
+            all.add(
+                    new NftRuleset.SourceFilter(
+                            "wr1" + i,
+                            List.of(
+                                    IpAddress.parse("10.100.5." + i),
+                                    IpAddress.parse("fd22::5:" + i))));
+        }
+        return fullWith(FULL.tunnel(), all);
+    }
+
+    /// Adds three containers, of which the first `count` have a pending rule.
+    static NftRuleset withPending(int count) {
+        List<NftRuleset.SourceFilter> containers = withContainers(3).containers();
+        List<AccessFilters.Target> pending =
+                containers.stream()
+                        .skip(FULL.containers().size())
+                        .limit(count)
+                        .map(
+                                it ->
+                                        new AccessFilters.Target(
+                                                it.link(), it.addresses().getFirst(), List.of()))
+                        .toList();
+        AccessFilters access = FULL.access();
+        return fullWith(
+                "wg0",
+                containers,
+                new AccessFilters(access.targets(), access.local(), access.quarantined(), pending));
+    }
+
+    /// Has the containers of [#withPending].
+    static NftRuleset withRuleOnLastContainer() {
+        List<NftRuleset.SourceFilter> containers = withContainers(3).containers();
+        NftRuleset.SourceFilter last = containers.getLast();
+        var target = new AccessFilters.Target(last.link(), last.addresses().getFirst(), List.of());
+        return fullWith(
+                "wg0", containers, new AccessFilters(List.of(target), List.of(), List.of()));
+    }
+
+    static NftRuleset withTunnel(String name) {
+        return fullWith(name, FULL.containers());
+    }
+
+    private static NftRuleset fullWith(String tunnel, List<NftRuleset.SourceFilter> containers) {
+        return fullWith(tunnel, containers, FULL.access());
+    }
+
+    private static NftRuleset fullWith(
+            String tunnel, List<NftRuleset.SourceFilter> containers, AccessFilters access) {
+        return new NftRuleset(
+                tunnel,
+                FULL.overlay(),
+                FULL.nodes(),
+                containers,
+                FULL.borrowed(),
+                FULL.ports(),
+                FULL.vxlanSenders(),
+                FULL.isolation(),
+                FULL.hostPorts(),
+                FULL.devices(),
+                access,
+                FULL.unused(),
+                FULL.marks());
+    }
+
+    static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
+        return new NftRuleset(
+                FULL.tunnel(),
+                FULL.overlay(),
+                FULL.nodes(),
+                List.of(),
+                Forwarding.Borrowed.NONE,
+                FULL.ports(),
+                senders,
+                NftRuleset.Isolation.NONE,
+                NONE_SERVED,
+                NftRuleset.Devices.NONE,
+                AccessFilters.NONE,
+                UnusedAddresses.NONE,
+                FailClosedMarks.NONE);
+    }
+
+    static <T> List<Set<T>> subsets(T[] all) {
+        return IntStream.range(0, 1 << all.length)
+                .mapToObj(
+                        bits ->
+                                IntStream.range(0, all.length)
+                                        .filter(i -> (bits & (1 << i)) != 0)
+                                        .mapToObj(i -> all[i])
+                                        .collect(Collectors.toSet()))
+                .toList();
+    }
+
+    static NftRuleset.VxlanSender sender(String address, String... owned) {
+        return new NftRuleset.VxlanSender(
+                IpAddress.parse(address),
+                new IpPrefix(IpAddress.parse(address), 16),
+                prefixes(owned));
+    }
+
+    private static List<IpPrefix> prefixes(String... texts) {
+        return Stream.of(texts).map(IpPrefix::parse).toList();
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.translation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.linux.conntrack.Connection;
+import warren.net.IpAddress;
+
+final class NamespaceTranslatorTest {
+    @ParameterizedTest
+    @CsvSource({
+        "6, true, 247.0.0.1, 10.100.2.2, false", // an established TCP connection
+        "6, false, 247.0.0.1, 10.100.2.2, true", // an unanswered SYN
+        "17, true, 247.0.0.1, 10.100.2.2, true",
+        "17, true, 247.0.0.1, 10.100.1.2, false", // the replica is still there
+        "17, true, 10.100.2.2, 10.100.2.2, false" // not through the stable address
+    })
+    void whichFlowsMove(
+            int protocol, boolean assured, String destination, String replica, boolean moves) {
+        var flow =
+                new Connection(
+                        protocol,
+                        IpAddress.parse("10.100.0.2"),
+                        IpAddress.parse(replica),
+                        IpAddress.parse(destination),
+                        true,
+                        false,
+                        assured,
+                        null);
+        var update =
+                new AddressTranslator.Update(
+                        null,
+                        List.of(),
+                        false,
+                        Map.of(
+                                IpAddress.parse("247.0.0.1"),
+                                Set.of(IpAddress.parse("10.100.1.2"))));
+        assertEquals(moves, NamespaceTranslator.isStale(flow, update));
+    }
+}

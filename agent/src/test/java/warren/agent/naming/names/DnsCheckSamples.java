@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import java.util.List;
+import warren.control.Diagnosis;
+import warren.net.IpAddress;
+
+/// Examples of the problems that this package reports.
+public final class DnsCheckSamples {
+    private DnsCheckSamples() {}
+
+    public static List<Diagnosis> all() {
+        return List.of(
+                NameProblems.devicesUnserved("cannot listen on port 53"),
+                NameProblems.sharedWithDevice("laptop"),
+                NameProblems.tooMany(12),
+                DnsCheck.notListening("cannot set up DNS in container web: Address already in use"),
+                DnsCheck.unnamed(IpAddress.parse("10.100.0.2")),
+                DnsCheck.otherServer("web", "web.warren.internal", false),
+                DnsCheck.noResponse("web", "web.warren.internal", true, "port unreachable"));
+    }
+}
