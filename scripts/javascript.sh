@@ -32,6 +32,6 @@ screenshot_command() {
 
 take_screenshot() {
     "$JAVA_HOME/bin/java" -cp "$(class_path systemtest)" -Dwarren.dist="$root/cli/target/dist" \
-        warren.systemtest.WebScreenshot "$root/target/web.png" &&
+        warren.systemtest.diagnostics.WebScreenshot "$root/target/web.png" &&
         pngquant --force --strip --nofs --output "$root/docs/web.png" 128 "$root/target/web.png"
 }

@@ -13,17 +13,17 @@ import warren.lab.Running;
 import warren.lab.WarrenNode;
 
 /// A file of `examples/cloud-init`, whose modules `write_files` and `runcmd` this class imitates.
-record CloudInitFile(String yaml) {
-    static CloudInitFile read(String name) throws IOException {
+public record CloudInitFile(String yaml) {
+    public static CloudInitFile read(String name) throws IOException {
         return new CloudInitFile(Manual.read(Manual.ROOT.resolve("examples/cloud-init/" + name)));
     }
 
-    CloudInitFile with(String placeholder, String value) {
+    public CloudInitFile with(String placeholder, String value) {
         return new CloudInitFile(yaml.replace(placeholder, value));
     }
 
     /// Writes the files, and returns the script to run.
-    String prepare(Machine machine) {
+    public String prepare(Machine machine) {
         for (String path : Manual.find("- path: (.*)", yaml)) {
             machine.write(path, Manual.find("content: '?([^'\n]*)", yaml).getFirst());
         }
@@ -31,11 +31,11 @@ record CloudInitFile(String yaml) {
     }
 
     /// Starts the script with Warren on the path, so that it skips the installation.
-    Running start(WarrenNode node) {
+    public Running start(WarrenNode node) {
         return start(node, 1).getFirst();
     }
 
-    List<Running> start(WarrenNode node, int copies) {
+    public List<Running> start(WarrenNode node, int copies) {
         Machine machine = node.machine();
         machine.prependToPath(Path.of(Dist.launcher()).getParent().toString());
         String script = prepare(machine);
@@ -45,7 +45,7 @@ record CloudInitFile(String yaml) {
                 .toList();
     }
 
-    static void awaitSuccess(Running script) {
+    public static void awaitSuccess(Running script) {
         Await.until("the script exits", Await.TIMEOUT, () -> !script.isAlive(), script::output);
         assertEquals(0, script.nsenter().exitValue(), script::output);
     }

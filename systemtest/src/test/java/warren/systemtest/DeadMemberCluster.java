@@ -17,7 +17,7 @@ import warren.lab.WarrenNode;
 ///
 ///     home ──── symmetric NAT ─┬─ hub
 ///     blocked ─── HTTPS only ──┘
-final class DeadMemberCluster implements AutoCloseable {
+public final class DeadMemberCluster implements AutoCloseable {
     private static final int DEAD = Integer.getInteger("warren.dead", 999);
 
     private final Lan internet = new Lan();
@@ -28,7 +28,7 @@ final class DeadMemberCluster implements AutoCloseable {
     private final WarrenNode blocked =
             new WarrenNode(office.machine("blocked", 2), Dist.launcher());
 
-    void start() {
+    public void start() {
         hub.machine().sh("ip route add default via 10.9.0.254; ip route add default via fd09::fe");
         internet.machine("sink", 254).sh("sysctl -qw net.ipv4.ip_forward=0");
         office.allowOnlyHttps();
@@ -82,7 +82,7 @@ final class DeadMemberCluster implements AutoCloseable {
     }
 
     /// Counts from the start of the last agent.
-    double rebootAll() {
+    public double rebootAll() {
         nodes().forEach(node -> powerOffWithDeadMembers(node, MemberState.ALIVE));
         hub.startAgent();
         home.startAgent();
@@ -90,14 +90,14 @@ final class DeadMemberCluster implements AutoCloseable {
     }
 
     /// @param saved the state in which the node remembers the dead members
-    double reboot(String name, MemberState saved) {
+    public double reboot(String name, MemberState saved) {
         WarrenNode node = name.equals("home") ? home : blocked;
         powerOffWithDeadMembers(node, saved);
         return secondsToReconnect(
                 "rebooted with members saved as " + saved, List.of(node), node::startAgent);
     }
 
-    double partitionAndHeal() {
+    public double partitionAndHeal() {
         internet.cable(1, false);
         for (WarrenNode node : nodes()) {
             node.await(

@@ -19,9 +19,11 @@ import warren.lab.WarrenNode;
 /// Containers for parity and DNS tests. Clients run on the near host and servers on the far host;
 /// on a bridge,
 /// these are the same. Options are separated by spaces.
-final class Deployment {
+public final class Deployment {
     /// An IPv4-only web server. `/hostname` identifies the container.
-    static final String[] HTTPD = {"busybox", "httpd", "-f", "-p", "0.0.0.0:80", "-h", "/etc"};
+    public static final String[] HTTPD = {
+        "busybox", "httpd", "-f", "-p", "0.0.0.0:80", "-h", "/etc"
+    };
 
     private static final Pattern IPV4 = Pattern.compile("\\d+(\\.\\d+){3}");
 
@@ -39,7 +41,7 @@ final class Deployment {
     private final List<Engines> engines = new ArrayList<>();
     private final Map<String, String> containersByAddress = new HashMap<>();
 
-    Deployment(Docker near, Docker far, String driverOptions) {
+    public Deployment(Docker near, Docker far, String driverOptions) {
         this(near, far, driverOptions, null, List.of());
     }
 
@@ -56,11 +58,11 @@ final class Deployment {
         this.nodes = nodes;
     }
 
-    static Deployment onBridges(Docker host, Machine outside) {
+    public static Deployment onBridges(Docker host, Machine outside) {
         return new Deployment(host, host, "--driver=bridge", outside, List.of());
     }
 
-    static Deployment onWarren(DockerCluster cluster) {
+    public static Deployment onWarren(DockerCluster cluster) {
         return new Deployment(
                 cluster.onA,
                 cluster.onB,
@@ -83,7 +85,7 @@ final class Deployment {
     }
 
     /// Runs a script in a container that [#start] started on the near host. It must succeed.
-    String sh(String container, String script) {
+    public String sh(String container, String script) {
         return inContainer(near.machine(), pid(container), "sh", "-ec", script)
                 .orFail()
                 .out()
@@ -95,7 +97,7 @@ final class Deployment {
     }
 
     /// The containers of all engines, for each host. The first call starts them.
-    List<Engines> engines() {
+    public List<Engines> engines() {
         if (engines.isEmpty() && nodes.isEmpty()) {
             engines.add(new Engines(near, null));
         }
@@ -111,7 +113,7 @@ final class Deployment {
     /// CNI container joins about 20 s after it starts, and the kernel drops packets to the
     /// container while the agent adds the qdisc. Tests that send each UDP query only once must not
     /// overlap with that.
-    void awaitFastPath() {
+    public void awaitFastPath() {
         for (int i = 0; i < nodes.size(); i++) {
             for (Engines.Server server : engines().get(i).servers) {
                 awaitFastPath(nodes.get(i), server.addresses().getFirst());
@@ -129,21 +131,21 @@ final class Deployment {
                                 || host.sh("tc qdisc show dev " + link).contains("clsact"));
     }
 
-    List<Engines.Server> engineServers() {
+    public List<Engines.Server> engineServers() {
         return engines().stream().flatMap(host -> host.servers.stream()).toList();
     }
 
-    void createNetwork(String arguments) {
+    public void createNetwork(String arguments) {
         String create = "docker network create " + driverOptions + " " + arguments;
         Stream.of(near, far).distinct().forEach(host -> host.machine().sh(create));
     }
 
-    void start(Docker host, String name, String options) {
+    public void start(Docker host, String name, String options) {
         host.run(name, List.of(options.split(" ")), HTTPD);
         recordAddresses(host, name);
     }
 
-    void recordAddresses(Docker host, String name) {
+    public void recordAddresses(Docker host, String name) {
         String addresses =
                 host.inspect(
                         name,
@@ -153,7 +155,7 @@ final class Deployment {
     }
 
     /// Replaces each container's address with `<NAME>`, so that the two sides can be compared.
-    String normalize(String output) {
+    public String normalize(String output) {
         return IPV4.matcher(output.strip().replaceAll("\\s+", " "))
                 .replaceAll(it -> label(it.group()));
     }
@@ -164,7 +166,7 @@ final class Deployment {
     }
 
     /// The sorted records, `NODATA` or the error code. If UDP and TCP disagree, it returns both.
-    String dig(String client, String query) {
+    public String dig(String client, String query) {
         String script = "dig +noall +comments +answer +tries=1 +time=20 %1$s +notcp %1$s +tcp";
         String[] replies = sh(client, script.formatted(query)).split("status: ", -1);
         assertEquals(3, replies.length, String.join("", replies));
@@ -173,7 +175,7 @@ final class Deployment {
         return udp.equals(tcp) ? udp : "UDP " + udp + ", TCP " + tcp;
     }
 
-    void awaitAnswer(String client, String query, String expected) {
+    public void awaitAnswer(String client, String query, String expected) {
         Await.until(
                 query + " is " + expected,
                 Await.TIMEOUT,
@@ -194,7 +196,7 @@ final class Deployment {
     }
 
     /// Resolves names with glibc as the very first action of a new container.
-    String firstLookup(String options, String names) {
+    public String firstLookup(String options, String names) {
         Command.Result result =
                 near.runAttached(
                         List.of(options.split(" ")), ("getent ahosts " + names).split(" "));

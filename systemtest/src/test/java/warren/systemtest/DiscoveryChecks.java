@@ -15,10 +15,10 @@ import warren.lab.DockerCluster;
 import warren.lab.WarrenNode;
 
 /// The discovery socket as the `docker` command sees it.
-record DiscoveryChecks(DockerCluster cluster) {
-    static final String SOCKET = "/run/warren/discovery/docker.sock";
+public record DiscoveryChecks(DockerCluster cluster) {
+    public static final String SOCKET = "/run/warren/discovery/docker.sock";
 
-    void dockerListsAnotherHostsContainer() {
+    public void dockerListsAnotherHostsContainer() {
         cluster.a.machine().sh("echo discovery = warren >>/etc/warren/agent.conf");
         cluster.a.upgrade(Dist.launcher());
         cluster.onB.run(
@@ -77,7 +77,7 @@ record DiscoveryChecks(DockerCluster cluster) {
                         .toArray(String[]::new));
     }
 
-    static void awaitReadiness(WarrenNode node, String container, String state) {
+    public static void awaitReadiness(WarrenNode node, String container, String state) {
         AgentClient agent = new AgentClient(node.machine().file(AgentClient.SOCKET.toString()));
         node.await(
                 container + " is " + state,

@@ -12,7 +12,7 @@ public final class Dist {
     private Dist() {}
 
     /// Creates a machine with Warren on the LAN.
-    static WarrenNode node(Lan lan, String name, int host) {
+    public static WarrenNode node(Lan lan, String name, int host) {
         return new WarrenNode(lan.machine(name, host), launcher());
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Command lines of a TCP and UDP server that answers with a label, and of its client.
-final class EchoServer {
+public final class EchoServer {
     private static final String SERVER =
             """
             my ($label, $all) = (shift, IO::Select->new);
@@ -46,13 +46,13 @@ final class EchoServer {
     private EchoServer() {}
 
     /// @param addresses each `HOST:PORT`
-    static String[] server(String label, String... addresses) {
+    public static String[] server(String label, String... addresses) {
         return perl(SERVER, Stream.concat(Stream.of(label), Stream.of(addresses)));
     }
 
     /// Prints a word for each `HOST:PORT`: the label or the error. All UDP queries have one source
     /// port, so conntrack sees repeated ones as the same flow.
-    static String[] client(List<String> addresses) {
+    public static String[] client(List<String> addresses) {
         return perl(CLIENT, addresses.stream());
     }
 

@@ -12,7 +12,7 @@ import warren.lab.Running;
 
 /// One container each of Docker, Podman and containerd on one host. Each runs an [EchoServer] that
 /// answers with the engine's name on port 80, which is published.
-final class Engines {
+public final class Engines {
     /// `ctr` has no option for ports. It uses the first network configuration.
     private static final String CONTAINERD_NETWORK =
             """
@@ -29,27 +29,28 @@ final class Engines {
 
     /// @param pid of its first process, on the machine
     /// @param published the host's `ADDRESS:PORT` for it
-    record Server(String engine, String name, Machine machine, String pid, String published) {
-        String run(String... command) {
+    public record Server(
+            String engine, String name, Machine machine, String pid, String published) {
+        public String run(String... command) {
             return Deployment.inContainer(machine, pid, command).orFail().out().strip();
         }
 
         /// IPv4 first.
-        List<String> addresses() {
+        public List<String> addresses() {
             return Manual.find(
                     "inet6? ([0-9a-f.:]+)",
                     run("ip", "-o", "address", "show", "eth0", "scope", "global"));
         }
     }
 
-    final Podman podman;
-    final Containerd containerd;
-    final Running ctr;
-    final List<Server> servers = new ArrayList<>();
+    public final Podman podman;
+    public final Containerd containerd;
+    public final Running ctr;
+    public final List<Server> servers = new ArrayList<>();
     private final Machine machine;
 
     /// @param enableWarren enables Warren's CNI plugin; null for the engines' own bridges
-    Engines(Docker docker, Runnable enableWarren) {
+    public Engines(Docker docker, Runnable enableWarren) {
         machine = docker.machine();
         podman = Podman.withCni(machine);
         containerd = new Containerd(machine);
@@ -83,7 +84,7 @@ final class Engines {
                 8003);
     }
 
-    Server get(String engine) {
+    public Server get(String engine) {
         return servers.stream().filter(it -> it.engine.equals(engine)).findFirst().orElseThrow();
     }
 

@@ -11,7 +11,7 @@ import warren.lab.WarrenNode;
 
 /// Measures the outage between containers `ca` and `cb` on two nodes while the path between them is
 /// disrupted.
-final class Interruption {
+public final class Interruption {
     private static final String CA = "10.100.0.2";
     private static final String CB = "10.100.0.3";
     private static final int PINGS_PER_SECOND = 20;
@@ -19,7 +19,7 @@ final class Interruption {
     private Interruption() {}
 
     /// Attaches the two containers, and waits until one reaches the other.
-    static void containers(WarrenNode a, WarrenNode b) {
+    public static void containers(WarrenNode a, WarrenNode b) {
         a.container("ca", CA);
         b.container("cb", CB);
         a.awaitPing("ca", CB);
@@ -27,7 +27,7 @@ final class Interruption {
 
     /// Asserts that pings resume after the event and that an open TCP connection survives it.
     /// Prints the outage, whose limits are in [RecoveryBenchmark].
-    static void assertRecovers(WarrenNode a, WarrenNode b, String what, Runnable event) {
+    public static void assertRecovers(WarrenNode a, WarrenNode b, String what, Runnable event) {
         Running server = start(b, "ip netns exec cb iperf3 -s -1");
         try {
             Await.until(

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// Reads the checkout's documentation and sources.
-final class Manual {
-    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+public final class Manual {
+    public static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private Manual() {}
 
     /// All files below a directory, except build output and hidden files.
-    static List<Path> files(Path directory) throws IOException {
+    public static List<Path> files(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         try (var entries = Files.newDirectoryStream(directory, "[!.]*")) {
             for (Path entry : entries) {
@@ -35,19 +35,19 @@ final class Manual {
     }
 
     /// The only page with this file name, in any directory.
-    static Path page(String name) throws IOException {
+    public static Path page(String name) throws IOException {
         List<Path> found = files(ROOT).stream().filter(file -> file.endsWith(name)).toList();
         assertEquals(1, found.size(), "pages named " + name);
         return found.getFirst();
     }
 
     /// Unlike [Files#readString], accepts binary files.
-    static String read(Path file) throws IOException {
+    public static String read(Path file) throws IOException {
         return new String(Files.readAllBytes(file), UTF_8);
     }
 
     /// The text under a second-level heading.
-    static String section(String page, String heading) throws IOException {
+    public static String section(String page, String heading) throws IOException {
         List<String> found =
                 find(
                         "(?ms)^## " + Pattern.quote(heading) + "\n(.*?)(?=^## |\\z)",
@@ -56,21 +56,21 @@ final class Manual {
         return found.getFirst();
     }
 
-    static List<String> shellBlocks(String markdown) {
+    public static List<String> shellBlocks(String markdown) {
         return find("(?s)```sh\n(.*?)```", markdown);
     }
 
-    static List<String> nginxBlocks(String markdown) {
+    public static List<String> nginxBlocks(String markdown) {
         return find("(?s)```nginx\n(.*?)```", markdown);
     }
 
     /// The script `drain` of the guide to services.
-    static String drainScript() throws IOException {
+    public static String drainScript() throws IOException {
         return shellBlocks(section("docs/guides/services.md", "Rolling updates")).getFirst();
     }
 
     /// The first group of each match.
-    static List<String> find(String regex, String text) {
+    public static List<String> find(String regex, String text) {
         return Pattern.compile(regex).matcher(text).results().map(it -> it.group(1)).toList();
     }
 }

@@ -13,24 +13,24 @@ import warren.lab.StandInImages;
 
 /// What must work the same on one Docker bridge and across Warren hosts. `<db>` in an expected
 /// result stands for the address of container `db`.
-final class ParityScenarios {
-    static final String OTHER_RESOLVER = "10.9.0.10";
-    static final String OTHER_ANSWER = "192.0.2.10";
+public final class ParityScenarios {
+    public static final String OTHER_RESOLVER = "10.9.0.10";
+    public static final String OTHER_ANSWER = "192.0.2.10";
 
     /// The userland proxy is Docker's default. It serves a published port to containers on the
     /// host.
-    static final String[] DOCKERD_OPTIONS = {"--live-restore", "--userland-proxy=true"};
+    public static final String[] DOCKERD_OPTIONS = {"--live-restore", "--userland-proxy=true"};
 
     private static final String EXTERNAL = Upstreams.EXTERNAL;
     private static final String WARREN = "--network=warren";
     private static final String COUNT_ADDRESSES = " | grep STREAM | cut -d ' ' -f 1 | uniq -c";
 
-    record Scenario(String name, String expected, Function<Deployment, String> action) {}
+    public record Scenario(String name, String expected, Function<Deployment, String> action) {}
 
     private ParityScenarios() {}
 
     /// Creates the networks and containers that the scenarios share.
-    static void prepare(Deployment d) {
+    public static void prepare(Deployment d) {
         d.createNetwork("--subnet=10.100.200.0/24 blue");
         d.createNetwork("--subnet=10.100.201.0/24 green");
         d.createNetwork("--subnet=10.100.202.0/24 --internal vault");
@@ -49,13 +49,13 @@ final class ParityScenarios {
     }
 
     /// The scenarios of every test run.
-    static Stream<Scenario> core() {
+    public static Stream<Scenario> core() {
         return Stream.of(names(), scopes(), changes(), commonSetups(), AddressScenarios.all())
                 .flatMap(List::stream);
     }
 
     /// The expensive ones.
-    static Stream<Scenario> extended() {
+    public static Stream<Scenario> extended() {
         return Stream.of(load(), newContainers(), applications(), hostSettings())
                 .flatMap(List::stream);
     }

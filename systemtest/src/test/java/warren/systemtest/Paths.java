@@ -9,15 +9,15 @@ import warren.lab.AgentCalls;
 import warren.lab.WarrenNode;
 
 /// The paths to peers, as `warren peers` names them.
-final class Paths {
+public final class Paths {
     private Paths() {}
 
-    static void await(WarrenNode from, String to, String path) {
+    public static void await(WarrenNode from, String to, String path) {
         await(from, to, path, path::equals);
     }
 
     /// @return the path that matched
-    static String await(WarrenNode from, String to, String what, Predicate<String> path) {
+    public static String await(WarrenNode from, String to, String what, Predicate<String> path) {
         AtomicReference<String> seen = new AtomicReference<>();
         from.await(
                 "its path to " + to + " is " + what,
@@ -29,7 +29,7 @@ final class Paths {
     }
 
     /// @return `none` if the node does not know the peer
-    static String path(AgentCalls agent, String to) throws IOException {
+    public static String path(AgentCalls agent, String to) throws IOException {
         return agent.peers().stream()
                 .filter(peer -> peer.name().equals(to))
                 .map(PeerStatus::path)

@@ -6,7 +6,7 @@ import java.util.Locale;
 
 /// The recovery times that the manual promises, one for each row of [RecoveryBenchmark]. A limit is
 /// read from the bracketed figure of its quotation, which `PromiseTest` looks up in the manual.
-enum Promise {
+public enum Promise {
     TUNNEL_KILLED(
             "membership.md", "The agent restarts it. Traffic pauses for one to [two seconds]"),
     TUNNEL_FROZEN("explore.md", "If a supported path exists, traffic flows within [30 s]"),
@@ -51,7 +51,7 @@ enum Promise {
     DEAD_MEMBERS_PARTITION_HEALED(CRASH_REBOOTED);
 
     /// The file name of a page, without its directory.
-    final String page;
+    public final String page;
 
     private final String marked;
 
@@ -65,11 +65,11 @@ enum Promise {
         this(same.page, same.marked);
     }
 
-    String label() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    String quotation() {
+    public String quotation() {
         return marked.replace("[", "").replace("]", "");
     }
 
@@ -77,7 +77,7 @@ enum Promise {
         return marked.substring(marked.indexOf('[') + 1, marked.indexOf(']'));
     }
 
-    int seconds() {
+    public int seconds() {
         return switch (figure()) {
             case "no traffic" -> 0;
             case "a second" -> 1;
@@ -90,12 +90,12 @@ enum Promise {
     }
 
     /// Where the manual says "about", the measured seconds are rounded to a whole number.
-    boolean isKeptBy(double measured) {
+    public boolean isKeptBy(double measured) {
         return (figure().startsWith("about") ? Math.rint(measured) : measured) <= seconds();
     }
 
     /// How long to wait for a recovery. It exceeds the limit, to show the size of a miss.
-    Duration timeout() {
+    public Duration timeout() {
         return Duration.ofSeconds(seconds() + 30L);
     }
 }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The results of [RecoveryBenchmark]. A selected promise without a result is a miss. Thread-safe.
-final class RecoveryTable {
+public final class RecoveryTable {
     private static final String ROW = "%-32s %-15s %-17s %9s  %s";
 
     private final List<Promise> selected;
@@ -18,7 +18,7 @@ final class RecoveryTable {
     private final Map<Promise, Double> measured = new EnumMap<>(Promise.class);
 
     /// @param regex selects the promises in whose label it is found
-    RecoveryTable(String regex, Consumer<String> progress) {
+    public RecoveryTable(String regex, Consumer<String> progress) {
         this.progress = progress;
         Pattern pattern = Pattern.compile(regex);
         List<Promise> all = List.of(Promise.values());
@@ -33,7 +33,7 @@ final class RecoveryTable {
         return selected.contains(promise);
     }
 
-    synchronized void add(Promise promise, double seconds) {
+    public synchronized void add(Promise promise, double seconds) {
         if (selects(promise)) {
             measured.put(promise, seconds);
             progress.accept(row(promise));
@@ -46,7 +46,7 @@ final class RecoveryTable {
         progress.accept(promises.stream().map(Promise::label).toList() + " failed: " + cause);
     }
 
-    synchronized List<String> misses() {
+    public synchronized List<String> misses() {
         return selected.stream().filter(it -> !isKept(it)).map(Promise::label).toList();
     }
 

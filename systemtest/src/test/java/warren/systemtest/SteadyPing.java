@@ -14,23 +14,23 @@ import warren.lab.WarrenNode;
 /// Pings from a container to an address, by default twenty times a second, during an event that
 /// must not lose a
 /// packet.
-final class SteadyPing {
+public final class SteadyPing {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int SOME = 20;
 
     private final Running ping;
 
     /// Starts pinging. Returns after a few replies.
-    SteadyPing(WarrenNode from, String container, String address) {
+    public SteadyPing(WarrenNode from, String container, String address) {
         this(from, container, address, 20);
     }
 
-    SteadyPing(WarrenNode from, String container, String address, int perSecond) {
+    public SteadyPing(WarrenNode from, String container, String address, int perSecond) {
         this(from.machine(), "ip netns exec " + container + " ", address, perSecond);
     }
 
     /// From the machine itself.
-    SteadyPing(Machine machine, String address) {
+    public SteadyPing(Machine machine, String address) {
         this(machine, "", address, 20);
     }
 
@@ -51,7 +51,7 @@ final class SteadyPing {
     ///
     /// @return the numbers of the unanswered pings, up to the last answered one; later pings may
     ///     still have been in flight
-    List<Integer> unanswered() {
+    public List<Integer> unanswered() {
         awaitMore();
         ping.signal("INT");
         NavigableSet<Integer> answered = answered();

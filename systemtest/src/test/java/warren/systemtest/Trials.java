@@ -15,20 +15,20 @@ import warren.systemtest.explore.ScriptedCluster;
 
 /// Runs the trials of [RecoveryBenchmark] that share a cluster. The cluster is built for the first
 /// selected trial, and again after a trial has failed and may have left its fault behind.
-final class Trials<C extends AutoCloseable> implements AutoCloseable {
+public final class Trials<C extends AutoCloseable> implements AutoCloseable {
     private final RecoveryTable table;
     private final Supplier<C> create;
     private final Consumer<C> start;
     private final List<CompletableFuture<Void>> pending = new ArrayList<>();
     private @Nullable C cluster;
 
-    Trials(RecoveryTable table, Supplier<C> create, Consumer<C> start) {
+    public Trials(RecoveryTable table, Supplier<C> create, Consumer<C> start) {
         this.table = table;
         this.create = create;
         this.start = start;
     }
 
-    static Trials<ScriptedCluster> scripted(RecoveryTable table, String steps) {
+    public static Trials<ScriptedCluster> scripted(RecoveryTable table, String steps) {
         return new Trials<>(
                 table,
                 ScriptedCluster::new,
@@ -39,7 +39,7 @@ final class Trials<C extends AutoCloseable> implements AutoCloseable {
     }
 
     /// Runs a trial that adds these promises to the table, if any of them is selected.
-    void run(Consumer<C> trial, Promise... promises) {
+    public void run(Consumer<C> trial, Promise... promises) {
         if (Stream.of(promises).noneMatch(table::selects)) {
             return;
         }
@@ -58,12 +58,12 @@ final class Trials<C extends AutoCloseable> implements AutoCloseable {
     }
 
     /// Runs a trial that returns the seconds for one promise.
-    void measure(Promise promise, ToDoubleFunction<C> trial) {
+    public void measure(Promise promise, ToDoubleFunction<C> trial) {
         run(it -> table.add(promise, trial.applyAsDouble(it)), promise);
     }
 
     /// Lets a trial wait for a slow timer while the next trials run.
-    void inBackground(Promise promise, DoubleSupplier seconds) {
+    public void inBackground(Promise promise, DoubleSupplier seconds) {
         if (table.selects(promise)) {
             pending.add(
                     CompletableFuture.runAsync(
@@ -72,7 +72,7 @@ final class Trials<C extends AutoCloseable> implements AutoCloseable {
     }
 
     /// Takes a measurement that changes nothing, so that its trial can continue if it fails.
-    void observe(Promise promise, DoubleSupplier seconds) {
+    public void observe(Promise promise, DoubleSupplier seconds) {
         try {
             if (table.selects(promise)) {
                 table.add(promise, seconds.getAsDouble());

@@ -9,17 +9,17 @@ import warren.lab.UpstreamDns;
 import warren.linux.namespace.NetworkNamespace;
 
 /// Starts upstream resolvers on lab machines.
-final class Upstreams {
+public final class Upstreams {
     /// What the gateway's resolver answers for external names.
-    static final String EXTERNAL = "192.0.2.7";
+    public static final String EXTERNAL = "192.0.2.7";
 
     private Upstreams() {}
 
-    static UpstreamDns onGateway(DockerCluster cluster) {
+    public static UpstreamDns onGateway(DockerCluster cluster) {
         return start(cluster.gateway, DockerCluster.GATEWAY, EXTERNAL);
     }
 
-    static UpstreamDns start(Machine machine, String listenAddress, String answer) {
+    public static UpstreamDns start(Machine machine, String listenAddress, String answer) {
         try (NetworkNamespace namespace = NetworkNamespace.open(machine.network())) {
             return namespace.run(() -> new UpstreamDns(listenAddress, answer));
         } catch (IOException e) {

@@ -11,11 +11,11 @@ import warren.lab.Running;
 import warren.lab.WarrenNode;
 
 /// Runs `warren web` on a node, and browser scripts from `src/test/js` in its network namespace.
-final class WebPage implements AutoCloseable {
+public final class WebPage implements AutoCloseable {
     private final Machine machine;
     private final Running server;
 
-    WebPage(WarrenNode node) {
+    public WebPage(WarrenNode node) {
         machine = node.machine();
         server =
                 machine.start(
@@ -27,7 +27,7 @@ final class WebPage implements AutoCloseable {
         server.await("the URL is printed", Await.TIMEOUT, () -> server.output().contains("Ctrl-C"));
     }
 
-    String url() {
+    public String url() {
         return server.output()
                 .lines()
                 .filter(line -> line.startsWith("http:"))
@@ -36,7 +36,7 @@ final class WebPage implements AutoCloseable {
     }
 
     /// Passes the URL and `arguments` to a script, which must succeed, and returns its output.
-    String run(String script, String... arguments) {
+    public String run(String script, String... arguments) {
         Path file =
                 Path.of(
                         System.getProperty("warren.dist"),

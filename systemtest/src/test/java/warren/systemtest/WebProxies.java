@@ -50,7 +50,7 @@ public final class WebProxies {
     }
 
     /// On port 3128. It decrypts connections, and signs a certificate for every server.
-    static void inspectingSquid(Machine machine) {
+    public static void inspectingSquid(Machine machine) {
         squid(
                 machine,
                 """
@@ -96,7 +96,7 @@ public final class WebProxies {
 
     /// On port 443 of `address`, with the configuration of `docs/guides/connectivity.md`. The path
     /// `/no-upgrade` lacks the headers that WebSocket needs.
-    static void nginx(Machine machine, String address) throws IOException {
+    public static void nginx(Machine machine, String address) throws IOException {
         String root = Fixtures.path("debian-root", "trixie", "nginx-light");
         certificate(machine, Fixtures.path("debian-root", "trixie", "squid-openssl"), address);
         String location =
@@ -146,7 +146,7 @@ public final class WebProxies {
     }
 
     /// Makes the certificate the client's only system authority.
-    static void trust(Machine client, Machine server) {
+    public static void trust(Machine client, Machine server) {
         client.sh("rm -rf /etc/ssl; mkdir -p /etc/ssl/certs");
         client.write("/etc/ssl/certs/ca-certificates.crt", server.sh("cat " + CERTIFICATE));
         client.sh("chmod 644 /etc/ssl/certs/ca-certificates.crt"); // as distributions install it

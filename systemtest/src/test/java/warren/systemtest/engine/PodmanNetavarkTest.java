@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import warren.lab.Await;
+import warren.lab.Command;
+import warren.lab.Lan;
+import warren.lab.Podman;
+import warren.lab.WarrenNode;
+import warren.systemtest.Dist;
+
+/// Podman 5 with netavark, used as `docs/guides/containers.md` describes. Another node has two
+/// containers.
+@Tag("root")
+@Tag("long")
+final class PodmanNetavarkTest {
+    private static final String WEB = "10.100.0.2";
+    private static final String DB = "10.100.0.4";
+
+    @AutoClose private static Lan lan;
+    private static WarrenNode node;
+    private static WarrenNode peer;
+    private static Podman podman;
+
+    @BeforeAll
+    static void createNetwork() {
+        lan = new Lan();
+        node = Dist.node(lan, "node", 1);
+        peer = Dist.node(lan, "peer", 2);
+        podman = Podman.withNetavark(node.machine());
+        node.init();
+        peer.join(node);
+        peer.container("web", WEB);
+        peer.container("other", "10.100.0.3");
+        node.warren("cni", "enable").orFail();
+        podman("network create --driver warren warren");
+    }
+
+    @AfterEach
+    void removeContainers() {
+        podman("rm --all --force --time=0");
+        node.await("it has no containers", agent -> agent.status().containers().isEmpty());
+    }
+
+    @Test
+    void namesAndTrafficCrossNodes() {
+        run("--network=warren", "--network-alias=store");
+        peer.awaitPing("web", address());
+        for (String name : List.of("db", "store")) {
+            peer.await(
+                    "it resolves " + name,
+                    _ ->
+                            peer.inContainer("web", "dig", "+short", "@169.254.1.1", name)
+                                    .out()
+                                    .strip()
+                                    .equals(address()));
+        }
+        Await.until(
+                "db resolves web",
+                () -> podman.exec("db", "getent", "ahosts", "web").out().contains(WEB));
+    }
+
+    @Test
+    void aReloadKeepsTheChosenAddress() {
+        run("--network=warren", "--ip=" + DB);
+        podman("network reload db");
+        assertEquals(DB, address());
+        peer.awaitPing("web", DB);
+    }
+
+    @Test
+    void aSecondNetworkPublishesPorts() {
+        podman.run(
+                "db",
+                List.of("--network=podman", "--network=warren", "--publish=8080:80"),
+                "busybox",
+                "httpd",
+                "-f",
+                "-h",
+                "/etc");
+        Await.until(
+                "the port answers",
+                () ->
+                        peer.machine()
+                                .succeeds(
+                                        "curl",
+                                        "-fm2",
+                                        "--noproxy",
+                                        "*",
+                                        "10.9.0.1:8080/hostname"));
+        peer.awaitPing("web", address());
+    }
+
+    @Test
+    void aNetworkOptionSetsAnAccessRule() {
+        run("--network=warren:warren.allow=web");
+        peer.awaitPing("web", address());
+        assertFalse(peer.reaches("other", address()));
+    }
+
+    @Test
+    void aSubnetSelectsAnIsolatedNetwork() {
+        podman("network create --driver warren --subnet 10.100.200.0/24 back");
+        peer.container("inside", "10.100.200.200");
+        run("--network=back");
+        assertTrue(address().startsWith("10.100.200."), address());
+        peer.awaitPing("inside", address());
+        assertFalse(peer.reaches("web", address()));
+    }
+
+    @Test
+    void theNameOfAnIsolatedNetworkSelectsThatNetwork() {
+        podman("network create --driver warren --subnet 10.100.202.0/24 vault");
+        node.warren("network", "create", "vault", "--subnet=10.100.201.0/24", "--internal")
+                .orFail();
+        assertRefused(
+                "again without --subnet", "run --rm --network=vault --rootfs /run/rootfs true");
+
+        podman("network rm vault");
+        podman("network create --driver warren --internal vault");
+        run("--network=vault");
+        assertTrue(address().startsWith("10.100.201."), address());
+        assertFalse(peer.reaches("web", address()));
+    }
+
+    @Test
+    void refusesWhatWarrenWouldNotEnforce() {
+        String create = "network create --driver warren %s wrong";
+        assertRefused("cannot be internal", create.formatted("--internal"));
+        assertRefused("isolate", create.formatted("--opt isolate=true"));
+        assertRefused("--opt warren.allow", create.formatted("--label warren.allow=web"));
+        assertRefused("--route", create.formatted("--route 10.1.0.0/16,10.2.0.1"));
+        String run = "run --rm --network=%s --rootfs /run/rootfs true";
+        assertRefused("of the container", run.formatted("warren:allow=web"));
+
+        // An earlier release has accepted the label.
+        podman("network create --driver warren --label note=web labelled");
+        node.machine().sh("sed -i s/note/warren.allow/ /etc/containers/networks/labelled.json");
+        assertRefused("--opt warren.allow", run.formatted("labelled"));
+    }
+
+    private static void assertRefused(String words, String arguments) {
+        Command.Result result = podman.podman(arguments.split(" "));
+        assertTrue(result.exit() != 0 && result.toString().contains(words), result::toString);
+    }
+
+    private static void run(String... options) {
+        podman.run("db", List.of(options), "sleep", "inf");
+    }
+
+    private static void podman(String arguments) {
+        podman.podman(arguments.split(" ")).orFail();
+    }
+
+    private static String address() {
+        return node.ask(agent -> agent.status().containers().getFirst().address());
+    }
+}
