@@ -13,5 +13,5 @@ export default [
       'no-restricted-properties': ['error', ...['innerHTML', 'outerHTML', 'insertAdjacentHTML'].map((property) => ({ property }))],
     },
   },
-  { files: ['systemtest/**'], languageOptions: { globals: globals.node } },
+  { files: ['testing/systemtest/**'], languageOptions: { globals: globals.node } },
 ];

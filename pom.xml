@@ -25,12 +25,12 @@
     <module>cluster</module>
     <module>paths</module>
     <module>control</module>
-    <module>lab</module>
+    <module>testing/lab</module>
     <module>websocket</module>
     <module>agent</module>
     <module>cli</module>
-    <module>systemtest</module>
-    <module>bench</module>
+    <module>testing/systemtest</module>
+    <module>testing/bench</module>
   </modules>
 
   <properties>

@@ -19,7 +19,7 @@ bench_nodes() {
     else
         test=(-Dtest="${1^}Benchmark")
     fi
-    maven verify -pl systemtest -am -Pbenchmark -Dspotless.check.skip=true -Dtest.nodeArgs= "${test[@]}"
+    maven verify -pl :systemtest -am -Pbenchmark -Dspotless.check.skip=true -Dtest.nodeArgs= "${test[@]}"
 }
 
 # Runs a command in the guest with the scheduler's wakeup preemption off. Both hosts share the guest's only core, so a
@@ -34,7 +34,7 @@ without_preemption=(sh -ec 'mount -t debugfs debugfs /sys/kernel/debug
 bench() {
     local what guest=()
     if [[ ${1:-} == --guest ]]; then
-        guest=(env "WARREN_GUEST_CLOCK=${WARREN_GUEST_CLOCK:-host}" "$root/systemtest/guest")
+        guest=(env "WARREN_GUEST_CLOCK=${WARREN_GUEST_CLOCK:-host}" "$root/testing/systemtest/guest")
         shift
     fi
     what=${1:-primitives}
@@ -73,5 +73,5 @@ bench() {
             guest+=("${without_preemption[@]}")
         fi
     fi
-    exec "${guest[@]}" "$root/bench/$what" "$@"
+    exec "${guest[@]}" "$root/testing/bench/$what" "$@"
 }

@@ -27,10 +27,10 @@ ready_for_tests() {
     want_ipsec_mb
     # Tests call debian-root concurrently, and concurrent installations would collide.
     ! apt_offers mmdebstrap || need_commands mmdebstrap
-    "$root/systemtest/docker-programs" newest >/dev/null || exit 1
+    "$root/testing/systemtest/docker-programs" newest >/dev/null || exit 1
     if ! has wireguard-go; then # not every distribution packages it
         local packages
-        packages=$("$root/systemtest/debian-root" bookworm wireguard-go) || exit 1
+        packages=$("$root/testing/systemtest/debian-root" bookworm wireguard-go) || exit 1
         install -D "$packages/wrap/wireguard-go" "$root/target/unpacked/go/wireguard-go"
         PATH=$PATH:$root/target/unpacked/go
     fi
@@ -48,14 +48,19 @@ source_files() {
     find "$root" -mindepth 1 \( -name target -o -name .git -o -name node_modules \) -prune -o -type f "$@"
 }
 
+# module_directory MODULE: the modules that do not ship are in testing/.
+module_directory() { if [[ -d $root/testing/$1 && $1 != . ]]; then echo "$root/testing/$1"; else echo "$root/$1"; fi; }
+
 # pom_property MODULE NAME: prints the value that the module's own pom.xml sets, if any.
-pom_property() { sed -n "s,.*<$2>\(.*\)</$2>.*,\1,p" "$root/$1/pom.xml"; }
+pom_property() { sed -n "s,.*<$2>\(.*\)</$2>.*,\1,p" "$(module_directory "$1")/pom.xml"; }
 
 # Prints the flags for JVMs that are short-lived or emulated, where compiling pays off only for very hot code.
 node_jvm_flags() { pom_property systemtest test.nodeArgs; }
 
 # class_path MODULE: of its tests, as its build recorded it.
 class_path() {
-    printf '%s' "$root/$1/target/test-classes:$root/$1/target/classes:"
-    cat "$root/$1/target/test.classpath"
+    local target
+    target=$(module_directory "$1")/target
+    printf '%s' "$target/test-classes:$target/classes:"
+    cat "$target/test.classpath"
 }

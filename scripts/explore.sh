@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Runs generated scenarios on real nodes; see systemtest/explore.md. Sourced by ./dev.
+# Runs generated scenarios on real nodes; see testing/systemtest/explore.md. Sourced by ./dev.
 
 root=${root:?}
 
@@ -11,7 +11,7 @@ explore_command() {
         need_root
         ready_for_tests
     fi
-    build -q -pl systemtest -am -DskipTests >&2 || exit 1
+    build -q -pl :systemtest -am -DskipTests >&2 || exit 1
     WARREN_JAVA_OPTS=$(node_jvm_flags) exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
         --enable-native-access=ALL-UNNAMED -Dwarren.checkout="$root" -Dwarren.dist="$root/cli/target/dist" \
         -cp "$(class_path systemtest)" warren.systemtest.explore.Explore "$@"

@@ -16,7 +16,7 @@ plan_fuzzing() {
 fuzz_one() {
     local seconds=$1 target=$2 module=${2#warren.} corpus=target/fuzz/${2##*.}
     module=${module%%.*}
-    cd "$root/$module" && mkdir -p "$corpus" && "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx1g -XX:+EnableDynamicAgentLoading \
+    cd "$(module_directory "$module")" && mkdir -p "$corpus" && "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx1g -XX:+EnableDynamicAgentLoading \
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -cp "$(class_path "$module")" com.code_intelligence.jazzer.Jazzer \
         --target_class="${target%%#*}" --target_method="${target##*#}" --reproducer_path=target \

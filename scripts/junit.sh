@@ -15,12 +15,12 @@ compile_tests() {
 }
 
 build_and_list() {
-    local directory path=$root/lab/target/classes
-    build -DskipTests ${1:+-pl "lab,$1" -am} || {
+    local directory path=$root/testing/lab/target/classes
+    build -DskipTests ${1:+-pl ":lab,:$1" -am} || {
         ! grep -q 'spotless:apply' "${job_directory:?}/log" || say "to fix the format, run ./dev format"
         return 1
     }
-    if [[ ${1:-} ]]; then set -- "$root/$1/target/test-classes"; else set -- "$root"/*/target/test-classes; fi
+    if [[ ${1:-} ]]; then set -- "$(module_directory "$1")/target/test-classes"; else set -- "$root"/{,testing/}*/target/test-classes; fi
     for directory; do path+=:$(class_path "$(basename "${directory%/target/*}")"); done
     "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$path" "${test_runner[@]}" list "$@" >"${results:?}/tests.tsv"
 }
@@ -68,7 +68,7 @@ plan_tests() {
 run_tests() {
     local module=$1 setting flags
     read -ra flags < <(pom_property "$module" test.jvmArgs)
-    flags+=(-cp "$(class_path "$module"):$root/lab/target/classes" -Dwarren.seed="${WARREN_SEED:?}" -Dwarren.dist="$root/cli/target/dist")
+    flags+=(-cp "$(class_path "$module"):$root/testing/lab/target/classes" -Dwarren.seed="${WARREN_SEED:?}" -Dwarren.dist="$root/cli/target/dist")
     for setting in "${@:2}"; do
         if [[ $setting == -D* ]]; then flags+=("$setting"); else export "${setting?}"; fi
     done
@@ -77,7 +77,7 @@ run_tests() {
     else
         [[ ! ${WARREN_TEST_NFT:-} ]] || PATH=$(nft_directory "$WARREN_TEST_NFT"):$PATH || return
         [[ $module != systemtest ]] || { WARREN_JAVA_OPTS=$(node_jvm_flags) && export WARREN_JAVA_OPTS; }
-        (cd "$root/$module" && exec "$JAVA_HOME/bin/java" "${flags[@]}" "${test_runner[@]}" run "$job_directory") || return
+        (cd "$(module_directory "$module")" && exec "$JAVA_HOME/bin/java" "${flags[@]}" "${test_runner[@]}" run "$job_directory") || return
     fi
     grep -qx complete "$job_directory/results.tsv" || die "the JVM exited before all tests had run"
 }

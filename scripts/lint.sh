@@ -19,7 +19,7 @@ lint_c() { clang-tidy --quiet "$root"/agent/src/main/c/*.c; }
 
 lint_workflows() {
     local actionlint
-    actionlint=$("$root/systemtest/conda-program" actionlint) && "$actionlint" "$root"/.github/workflows/*.yml
+    actionlint=$("$root/testing/systemtest/conda-program" actionlint) && "$actionlint" "$root"/.github/workflows/*.yml
 }
 
 plan_linters() {
@@ -27,5 +27,5 @@ plan_linters() {
     if (need_commands clang-tidy); then job clang-tidy lint_c; else record_unavailable clang-tidy "not installed"; fi
     if (need_node_modules); then job "ESLint and tsc" lint_javascript; else record_unavailable "ESLint and tsc" "not installed"; fi
     [[ $(userland_architecture) == amd64 ]] || return 0 # actionlint is pinned only for x86-64
-    if "$root/systemtest/conda-program" actionlint >/dev/null; then job actionlint lint_workflows; else record_unavailable actionlint "not installed"; fi
+    if "$root/testing/systemtest/conda-program" actionlint >/dev/null; then job actionlint lint_workflows; else record_unavailable actionlint "not installed"; fi
 }

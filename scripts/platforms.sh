@@ -13,7 +13,7 @@ need_suite() { [[ " ${debian_suites[*]} " == *" $1 "* ]] || die "unknown suite $
 # nft_directory SUITE: prints a directory for PATH that contains only the suite's nft.
 nft_directory() {
     local packages directory=${job_directory:?}/bin
-    packages=$("$root/systemtest/debian-root" "$1" nftables) &&
+    packages=$("$root/testing/systemtest/debian-root" "$1" nftables) &&
         install -D "$packages/wrap/nft" "$directory/nft" &&
         "$directory/nft" --version >&2 &&
         echo "$directory"
@@ -24,8 +24,8 @@ run_in_guest() {
     local nft previous=''
     export WARREN_GUEST_SUITE=${WARREN_GUEST_SUITE:-$default_suite}
     # Only soak tests need an earlier release, and the guest cannot build it.
-    if cut -f 3 "$job_directory/tests.tsv" | grep -qw soak; then previous=$("$root/systemtest/old-release" 82335dca) || return; fi
-    nft=$(nft_directory "$WARREN_GUEST_SUITE") && "$root/systemtest/guest" "$job_directory" \
+    if cut -f 3 "$job_directory/tests.tsv" | grep -qw soak; then previous=$("$root/testing/systemtest/old-release" 82335dca) || return; fi
+    nft=$(nft_directory "$WARREN_GUEST_SUITE") && "$root/testing/systemtest/guest" "$job_directory" \
         env PATH="$nft:/usr/sbin:/usr/bin:/sbin:/bin" JAVA_HOME="$JAVA_HOME" WARREN_JAVA_OPTS="$(node_jvm_flags)" \
         "$JAVA_HOME/bin/java" -Dwarren.launcher="$root/cli/target/dist/bin/warren" -Dwarren.previous="$previous" \
         -Dwarren.patience=240 "$@" run /run/guest && return

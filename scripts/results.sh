@@ -38,7 +38,7 @@ record_unavailable() { if may_skip; then record skipped "$@"; else record failed
 lock_checkout() {
     need_commands flock
     { exec 6<"$root" && flock --nonblock 6; } || die "another test run is using $root"
-    [[ ! $(find "$root/target" "$root"/*/target ! -uid "$EUID" ! -type l ! -writable -print -quit 2>/dev/null) ]] ||
+    [[ ! $(find "$root/target" "$root"/{,testing/}*/target ! -uid "$EUID" ! -type l ! -writable -print -quit 2>/dev/null) ]] ||
         die "another user, such as root, has built in this checkout; run: sudo chown -R $EUID $(printf %q "$root")"
 }
 

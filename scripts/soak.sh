@@ -35,7 +35,7 @@ run_soaks() {
 
 # classes_with SOURCE_REGEX NAME_REGEX: prints the full names of the test classes that match both.
 classes_with() {
-    grep -rlE --include='*Test.java' -- "$1" "$root"/*/src/test/java | sed 's,.*/src/test/java/,,; s/[.]java$//; s,/,.,g' | grep -E -- "$2"
+    grep -rlE --include='*Test.java' -- "$1" "$root"/{,testing/}*/src/test/java | sed 's,.*/src/test/java/,,; s/[.]java$//; s,/,.,g' | grep -E -- "$2"
 }
 
 # soak_seeds REGEX: every class that reads the seed, with 50 consecutive seeds.
@@ -82,7 +82,7 @@ soak_kernels() {
         [[ ! $suite =~ $1 ]] || plan_tests "$suite" all -Dgroups=kernel -Dtest.excludedGroups= WARREN_GUEST_SUITE="$suite"
     done
     # These guests follow the host's clock, so their join times out unless each has a core.
-    [[ $1 ]] || job_kind=alone job "two guests with virtio-net" "$root/systemtest/two-guests" bookworm trixie
+    [[ $1 ]] || job_kind=alone job "two guests with virtio-net" "$root/testing/systemtest/two-guests" bookworm trixie
 }
 
 # A resumed run builds the packages again, because another command may have replaced them.
@@ -99,7 +99,7 @@ soak_packages() {
     for check in fresh-machine packages\ {lintian,sbom,'rpm trixie','tar trixie'} "${debian_suites[@]/#/packages deb }" \
         'repositories dnf trixie' "${debian_suites[@]/#/repositories apt }"; do
         read -ra words <<<"$check"
-        job "$check" "$root/systemtest/${words[0]}" "${words[@]:1}"
+        job "$check" "$root/testing/systemtest/${words[0]}" "${words[@]:1}"
     done
     plan_tests '' all -Dtest=PackagedQuickStart -Dwarren.deb="$(echo "$root"/target/packages/*.deb)"
 }
@@ -108,11 +108,11 @@ soak_upgrades() {
     local scenario
     need_packages || return
     for scenario in fresh devices websocket discovery repository confinement; do
-        job "package life cycle [$scenario]" "$root/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$scenario"
+        job "package life cycle [$scenario]" "$root/testing/systemtest/package-lifecycle" "$root"/target/packages/*.deb "$scenario"
     done
 }
 
 soak_arm64() {
-    job "the arm64 package" "$root/systemtest/arm64" build
-    run_jobs && job "arm64 and x86-64 in one cluster" "$root/systemtest/arm64" join
+    job "the arm64 package" "$root/testing/systemtest/arm64" build
+    run_jobs && job "arm64 and x86-64 in one cluster" "$root/testing/systemtest/arm64" join
 }

@@ -14,7 +14,7 @@ test_command() {
             -Dtest=* | -Dgroups=*) settings+=("$argument") whole='' ;;
             -D*) settings+=("$argument") ;;
             *)
-                [[ ! $module && -d $root/$argument/src/test ]] ||
+                [[ ! $module && -d $(module_directory "$argument")/src/test ]] ||
                     die "$argument is not an option or a module's directory; usage: ./dev test [--quick|--all] [MODULE] [-Dtest=CLASS]"
                 module=${argument%/} whole=''
                 ;;
@@ -53,5 +53,5 @@ plan_variants() {
 
 check_deb() {
     WARREN_ALLOW_OLD_JDK=1 use_portable_jdk && build_packages "$root/target/packages" local deb &&
-        "$root/systemtest/packages" deb "${default_suite:?}"
+        "$root/testing/systemtest/packages" deb "${default_suite:?}"
 }

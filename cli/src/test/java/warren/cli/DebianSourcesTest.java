@@ -11,7 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The mirrors that `systemtest/machine.sh` gives to mmdebstrap. Without one, mmdebstrap adds the
+/// The mirrors that `testing/systemtest/machine.sh` gives to mmdebstrap. Without one, mmdebstrap
+/// adds the
 /// security suite.
 final class DebianSourcesTest {
     private static final String CURRENT = "http://deb.debian.org/debian";
@@ -22,7 +23,7 @@ final class DebianSourcesTest {
     @BeforeEach
     void createMocks(@TempDir Path directory) throws IOException {
         shell = new SetupShell(directory);
-        Files.copy(Path.of("../systemtest/machine.sh"), directory.resolve("machine.sh"));
+        Files.copy(Path.of("../testing/systemtest/machine.sh"), directory.resolve("machine.sh"));
         shell.mock("apt-config", "");
         // Like the real program, it leaves its target behind, and refuses one that it has used.
         shell.mock("mmdebstrap", "mkdir tree && case $* in *$SERVED) ;; *) exit 1 ;; esac");

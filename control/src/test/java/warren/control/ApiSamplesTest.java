@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads the JSON that earlier releases wrote. `systemtest/wire-samples` creates the samples.
+/// Reads the JSON that earlier releases wrote. `testing/systemtest/wire-samples` creates the
+/// samples.
 final class ApiSamplesTest {
     /// Today's record for each record of the samples that has another name.
     private static final Map<String, Class<? extends Message>> RENAMED =

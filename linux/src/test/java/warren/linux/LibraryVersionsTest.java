@@ -54,7 +54,7 @@ final class LibraryVersionsTest {
 
     @Test
     void libcrypto4(@TempDir Path directory) throws Exception {
-        String output = Programs.run(List.of("../systemtest/conda-program", "libcrypto-4"));
+        String output = Programs.run(List.of("../testing/systemtest/conda-program", "libcrypto-4"));
         passesWith(
                 output.lines().toList().getLast(),
                 directory.resolve("libcrypto.so.4"),

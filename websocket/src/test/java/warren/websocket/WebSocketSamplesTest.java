@@ -23,7 +23,7 @@ import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 
-/// Reads what earlier releases wrote. `systemtest/wire-samples` creates the samples.
+/// Reads what earlier releases wrote. `testing/systemtest/wire-samples` creates the samples.
 @ParameterizedClass
 @ValueSource(strings = "82335dca")
 final class WebSocketSamplesTest {

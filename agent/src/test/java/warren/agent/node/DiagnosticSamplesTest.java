@@ -21,7 +21,8 @@ import warren.control.MalformedJsonException;
 import warren.control.Message;
 import warren.net.IpAddress;
 
-/// Replays a diagnostic request that an earlier release wrote. `systemtest/wire-samples` creates
+/// Replays a diagnostic request that an earlier release wrote. `testing/systemtest/wire-samples`
+/// creates
 /// the samples.
 final class DiagnosticSamplesTest {
     private static final int PORT = 822;

@@ -37,7 +37,8 @@ import warren.cluster.secret.Rotation;
 import warren.net.PrivateKey;
 import warren.wireguard.X25519;
 
-/// Authenticates a wire sample and describes its content. `systemtest/wire-samples` also compiles
+/// Authenticates a wire sample and describes its content. `testing/systemtest/wire-samples` also
+/// compiles
 /// this class against the last release, to record what the writer itself read.
 final class WireDecoder {
     static final Identity SENDER = Nodes.identity(1);

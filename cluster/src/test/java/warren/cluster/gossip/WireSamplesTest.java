@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.cluster.node.Capability;
 import warren.cluster.node.NodeRecord;
 
-/// Reads what earlier releases wrote. `systemtest/wire-samples` creates the samples. Of the builds
+/// Reads what earlier releases wrote. `testing/systemtest/wire-samples` creates the samples. Of the
+/// builds
 /// before the last release, only the formats that are also stored have samples.
 final class WireSamplesTest {
     private record Sample(List<String> columns) {

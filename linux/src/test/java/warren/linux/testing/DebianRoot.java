@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Packages of a Debian suite, unpacked and cached by `systemtest/debian-root`.
+/// Packages of a Debian suite, unpacked and cached by `testing/systemtest/debian-root`.
 public record DebianRoot(Path directory) {
     /// Expects the module's directory as the working directory.
     public static DebianRoot of(String suite, String... packages)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("../systemtest/debian-root", suite));
+        List<String> command = new ArrayList<>(List.of("../testing/systemtest/debian-root", suite));
         command.addAll(List.of(packages));
         return new DebianRoot(Path.of(Programs.run(command).lines().toList().getLast()));
     }

@@ -13,7 +13,8 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Reads the files that earlier releases wrote. `systemtest/wire-samples` creates the samples.
+/// Reads the files that earlier releases wrote. `testing/systemtest/wire-samples` creates the
+/// samples.
 final class RelaySamplesTest {
     @ParameterizedTest
     @ValueSource(strings = "82335dca")

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 
-/// The samples in a release's `agent.tsv`, which `systemtest/wire-samples` creates.
+/// The samples in a release's `agent.tsv`, which `testing/systemtest/wire-samples` creates.
 public final class WireSamples {
     private WireSamples() {}
 
