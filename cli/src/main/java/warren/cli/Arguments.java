@@ -99,6 +99,14 @@ final class Arguments {
         return operands.get(index);
     }
 
+    /// An operand that only some actions of the command need.
+    String requiredOperand(int index, String name) throws UsageException {
+        if (index >= operands.size()) {
+            throw new UsageException("missing " + name);
+        }
+        return operands.get(index);
+    }
+
     @Nullable String optionalOperand(int index) {
         return index < operands.size() ? operands.get(index) : null;
     }

@@ -36,13 +36,9 @@ final class CancelledInvitations {
 
     /// Call it before the node leaves.
     static List<InvitationStatus> open(Console console) {
-        try {
-            return console.agent().call(Routes.INVITATIONS).stream()
-                    .filter(it -> it.state().equals("open"))
-                    .toList();
-        } catch (IOException _) { // the node does not run
-            return List.of();
-        }
+        return console.ask(Routes.INVITATIONS).orElse(List.of()).stream()
+                .filter(it -> it.state().equals("open"))
+                .toList();
     }
 
     static CancellationReport byLeave(Membership left, List<InvitationStatus> open) {

@@ -3,16 +3,20 @@ package warren.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.AgentConfig;
 import warren.control.AgentClient;
 import warren.control.RefusedException;
 import warren.control.Remedy;
 import warren.control.ReportText;
+import warren.control.Route;
 import warren.control.text.UserText;
 
 /// Connects a command to three streams and the node's agent. Tests replace them.
@@ -93,6 +97,26 @@ record Console(
 
     AgentClient agent() {
         return new AgentClient(socket);
+    }
+
+    /// For information that a command can do without. Empty if the agent refuses or does not
+    /// answer.
+    <R> Optional<R> ask(Route<Route.Empty, R> route) {
+        try {
+            return Optional.of(agent().call(route));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Waits between two requests.
+    static void pause(Duration time) throws InterruptedIOException {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted; the agent continues in the background");
+        }
     }
 
     /// Flushes the output and returns the exit code. Lost output, such as a token written to a full

@@ -78,7 +78,7 @@ final class DeviceCommand {
                         : null;
         var request =
                 new DeviceRequest(
-                        name(arguments),
+                        arguments.requiredOperand(1, "NAME"),
                         arguments.value(NETWORK),
                         arguments.value(PUBLIC_KEY),
                         arguments.value(ENDPOINT),
@@ -176,19 +176,11 @@ final class DeviceCommand {
                         console,
                         Routes.REMOVE_DEVICE,
                         Routes.REMOVE_DEVICE_IF_NEEDED,
-                        new DeviceRef(name(arguments)));
+                        new DeviceRef(arguments.requiredOperand(1, "NAME")));
         if (arguments.has(Option.JSON)) {
             console.out().println(removed.jsonText());
         } else if (!removed.changed()) {
             console.out().println("This node has no device with that name.");
         }
-    }
-
-    private static String name(Arguments arguments) throws UsageException {
-        String name = arguments.optionalOperand(1);
-        if (name == null) {
-            throw new UsageException("missing NAME");
-        }
-        return name;
     }
 }

@@ -2,12 +2,15 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.base.problem.ProblemCode;
 import warren.control.AgentClient;
 import warren.control.Diagnosis;
 import warren.control.NodeStatus;
@@ -15,6 +18,7 @@ import warren.control.PathInfo;
 import warren.control.PeerStatus;
 import warren.control.Remedy;
 import warren.control.Routes;
+import warren.control.Status;
 
 /// Warns when a command affects nodes that depend on an entry point. A warning never fails the
 /// command.
@@ -23,17 +27,13 @@ final class EntryPointWarnings {
     private EntryPointWarnings() {}
 
     static void warnOfFailedListener(Console console) {
-        try {
-            for (Diagnosis finding : console.agent().call(Routes.STATUS).diagnoses()) {
-                if (finding.code().equals("websocket-failed") && finding.node() == null) {
-                    console.warn(
-                            "nodes that need WebSocket may be unable to join: "
-                                    + finding.summary());
-                    console.errors().details(finding.evidence(), finding.remedies());
-                }
+        for (Diagnosis finding :
+                console.ask(Routes.STATUS).map(Status::diagnoses).orElse(List.of())) {
+            if (ProblemCode.WEBSOCKET_FAILED.matches(finding) && finding.node() == null) {
+                console.warn(
+                        "nodes that need WebSocket may be unable to join: " + finding.summary());
+                console.errors().details(finding.evidence(), finding.remedies());
             }
-        } catch (IOException _) {
-            // The invitation is valid regardless.
         }
     }
 
@@ -47,7 +47,7 @@ final class EntryPointWarnings {
             List<PeerStatus> matches =
                     peers.stream().filter(it -> evicted != null && isMeant(it, evicted)).toList();
             if (matches.size() == 1) {
-                RelayWarning.warnOfEviction(matches.getFirst(), peers, console);
+                warnOfEviction(matches.getFirst(), peers, console);
             }
             boolean forwards =
                     evicted == null
@@ -89,5 +89,41 @@ final class EntryPointWarnings {
 
     private static boolean isMeant(PeerStatus peer, String nameOrId) {
         return peer.name().equalsIgnoreCase(nameOrId) || peer.id().startsWith(nameOrId);
+    }
+
+    static void warnOfEviction(PeerStatus relay, List<PeerStatus> peers, Console console) {
+        try {
+            List<String> cutOff = dependents(console.agent(), relay, peers);
+            if (!cutOff.isEmpty()) {
+                console.warn(
+                        "removing %s may cut this node off from the peers that have no other relay: %s"
+                                .formatted(relay.name(), String.join(", ", cutOff)),
+                        Remedy.of(
+                                "keep or add a member with a public address and an open relay port"));
+            }
+        } catch (IOException _) {
+            // The command itself reports the failure.
+        }
+    }
+
+    /// The names of the relayed peers for which no other member has a direct path to both ends.
+    private static List<String> dependents(
+            AgentClient agent, PeerStatus relay, List<PeerStatus> peers) throws IOException {
+        Map<String, String> relayed = new HashMap<>();
+        Set<String> spares = new HashSet<>();
+        for (PeerStatus peer : peers) {
+            PathInfo path = peer.pathInfo();
+            if (!peer.state().equals("alive") || peer.id().equals(relay.id())) {
+                continue;
+            }
+            if (path.kind() == PathInfo.Kind.RELAYED && relay.name().equals(path.relay())) {
+                relayed.put(peer.id(), peer.name());
+            } else if (path.kind() == PathInfo.Kind.DIRECT || path.kind() == PathInfo.Kind.VXLAN) {
+                spares.add(peer.id());
+            }
+        }
+        relayed.keySet()
+                .removeAll(DependentClients.reachedDirectly(agent, relayed.keySet(), spares));
+        return relayed.values().stream().sorted().toList();
     }
 }

@@ -77,12 +77,7 @@ final class EvictCommand {
 
     /// The evicted node may have added nodes that `warren peers` no longer shows.
     private static void warnOfForgotten(Console console) {
-        List<NodeRef> forgotten;
-        try {
-            forgotten = console.agent().call(Routes.FORGOTTEN_NODES);
-        } catch (IOException _) { // the eviction has succeeded
-            return;
-        }
+        List<NodeRef> forgotten = console.ask(Routes.FORGOTTEN_NODES).orElse(List.of());
         if (!forgotten.isEmpty()) {
             console.warn(
                     "these forgotten nodes can still return: "
@@ -95,7 +90,7 @@ final class EvictCommand {
 
     private static boolean confirmed(String wanted, Console console) throws IOException {
         List<String> found =
-                console.agent().call(Routes.PEERS).stream().toList().stream()
+                console.agent().call(Routes.PEERS).stream()
                         .filter(it -> it.name().equals(wanted) || it.id().startsWith(wanted))
                         .map(it -> it.name() + " (" + it.id() + ")")
                         .toList();

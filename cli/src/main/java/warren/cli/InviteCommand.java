@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import warren.control.DialRequest;
 import warren.control.DialStatus;
 import warren.control.InvitationStatus;
@@ -107,8 +106,8 @@ final class InviteCommand {
                     each.expires());
         }
         table.print(console.out());
-        List<DialStatus> dials = StatusExtras.ask(console, Routes.INVITATION_DIALS);
-        for (DialStatus dial : Objects.requireNonNullElse(dials, List.<DialStatus>of())) {
+
+        for (DialStatus dial : console.ask(Routes.INVITATION_DIALS).orElse(List.of())) {
             String error = dial.error() == null ? "" : ": " + dial.error();
             console.out().println(dial.id() + " is dialing " + dial.dial() + error);
         }
@@ -116,10 +115,7 @@ final class InviteCommand {
 
     private static void revoke(Arguments arguments, Console console)
             throws IOException, UsageException {
-        String id = arguments.optionalOperand(1);
-        if (id == null) {
-            throw new UsageException("missing ID");
-        }
+        String id = arguments.requiredOperand(1, "ID");
         InvitationStatus revoked =
                 console.agent().call(Routes.REVOKE_INVITATION, new RevokeRequest(id));
         if (arguments.has(Option.JSON)) {

@@ -162,15 +162,11 @@ final class JoinCommand {
 
     /// What to tell the user after Ctrl-C. The agent continues the join without the command.
     private static String interrupted(Console console, Duration wait) {
-        try {
-            Status status = console.agent().call(Routes.STATUS);
-            if (status.state() == Status.State.JOINED) {
-                return "interrupted, but this node has joined cluster "
-                        + status.cluster()
-                        + "; run `warren leave` to undo that";
-            }
-        } catch (IOException _) {
-            // The agent is busy or gone. The text below is right in both cases.
+        Status status = console.ask(Routes.STATUS).orElse(null);
+        if (status != null && status.state() == Status.State.JOINED) {
+            return "interrupted, but this node has joined cluster "
+                    + status.cluster()
+                    + "; run `warren leave` to undo that";
         }
         return "interrupted, but the agent "
                 + (wait.isZero() ? "is still" : "may still be")

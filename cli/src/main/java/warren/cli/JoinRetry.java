@@ -3,15 +3,13 @@ package warren.cli;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import warren.agent.base.problem.ProblemCode;
 import warren.control.Membership;
 import warren.control.Outcome;
 import warren.control.RefusedException;
 import warren.control.Routes;
-import warren.control.Status;
 import warren.control.WaitingJoins;
 
 /// Implements `warren join --wait`.
@@ -70,15 +68,16 @@ final class JoinRetry {
     private static void pause(long deadlineNanos, WaitingJoins waiting, Console console)
             throws IOException {
         do {
-            sleep(Math.min(deadlineNanos - System.nanoTime(), PAUSE.toNanos()));
+            Console.pause(
+                    Duration.ofNanos(Math.min(deadlineNanos - System.nanoTime(), PAUSE.toNanos())));
             renew(waiting);
         } while (deadlineNanos - System.nanoTime() > 0 && isAgentJoining(console));
     }
 
     private static boolean isAgentJoining(Console console) {
-        Status status = StatusExtras.ask(console, Routes.STATUS);
-        return status != null
-                && status.diagnoses().stream().anyMatch(it -> it.code().equals("join-running"));
+        return console.ask(Routes.STATUS)
+                .map(it -> ProblemCode.JOIN_RUNNING.isIn(it.diagnoses()))
+                .orElse(false);
     }
 
     private static void renew(WaitingJoins waiting) throws IOException {
@@ -92,14 +91,5 @@ final class JoinRetry {
         return failure instanceof RefusedException refused
                 ? refused.isRetryable()
                 : failure.getCause() instanceof EOFException || failure instanceof SocketException;
-    }
-
-    private static void sleep(long nanos) throws InterruptedIOException {
-        try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting to join");
-        }
     }
 }

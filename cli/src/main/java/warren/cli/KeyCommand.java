@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import warren.control.KeyStatus;
@@ -13,7 +14,7 @@ final class KeyCommand {
     private static final int TIMEOUT_SECONDS = 90;
 
     private static final int TIMEOUT_MAX = 86_400;
-    private static final long POLL_MILLIS = 100;
+    private static final Duration POLL = Duration.ofMillis(100);
     private static final Option TIMEOUT =
             Option.valued(
                     "--timeout",
@@ -62,12 +63,7 @@ final class KeyCommand {
                 shown = status.waiting();
                 console.err().println("waiting: " + shown);
             }
-            try {
-                Thread.sleep(POLL_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", e);
-            }
+            Console.pause(POLL);
             status = console.agent().call(Routes.KEY);
         }
         return status;

@@ -53,8 +53,8 @@ final class LeaveCommand {
         List<InvitationStatus> open = CancelledInvitations.open(console);
         var request = new LeaveRequest(force);
         Outcome<Membership> outcome;
-        if (endedJoin) {
-            outcome = Outcome.changed(leaveAfterCancelledJoin(request, console));
+        if (endedJoin) { // succeeds also if the join had not yet made this machine a node
+            outcome = Outcome.changed(console.agent().call(Routes.LEAVE_IF_NEEDED, request).get());
         } else if (arguments.has(Option.IF_NEEDED)) {
             outcome = console.agent().call(Routes.LEAVE_IF_NEEDED, request);
         } else {
@@ -85,19 +85,9 @@ final class LeaveCommand {
         return Exit.DONE;
     }
 
-    /// Succeeds also if the join had not yet made this machine a node.
-    private static Membership leaveAfterCancelledJoin(LeaveRequest request, Console console)
-            throws IOException {
-        return console.agent().call(Routes.LEAVE_IF_NEEDED, request).get();
-    }
-
     private static String deviceNames(Console console) {
-        try {
-            return console.agent().call(Routes.DEVICES).stream()
-                    .map(DeviceStatus::name)
-                    .collect(Collectors.joining(", "));
-        } catch (IOException _) { // the node cannot run, or its agent is too old for devices
-            return "";
-        }
+        return console.ask(Routes.DEVICES).orElse(List.of()).stream()
+                .map(DeviceStatus::name)
+                .collect(Collectors.joining(", "));
     }
 }

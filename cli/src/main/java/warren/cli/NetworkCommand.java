@@ -76,10 +76,7 @@ final class NetworkCommand {
     }
 
     private static NetworkRequest request(Arguments arguments) throws UsageException {
-        String name = arguments.optionalOperand(1);
-        if (name == null) {
-            throw new UsageException("missing NAME");
-        }
+        String name = arguments.requiredOperand(1, "NAME");
         return new NetworkRequest(name, arguments.value(SUBNET), arguments.has(INTERNAL));
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import java.io.IOException;
-import java.util.Optional;
 import warren.control.PeerCount;
 import warren.control.Routes;
 import warren.control.Status;
@@ -13,13 +11,13 @@ final class NodeWarnings {
 
     /// Prints the problems of a new node, such as a tunnel that does not come up.
     static void print(Console console) {
-        status(console).ifPresent(it -> it.diagnoses().forEach(console.errors()::print));
+        console.ask(Routes.STATUS).ifPresent(it -> it.diagnoses().forEach(console.errors()::print));
     }
 
     /// Says whether a member that repeated its join reaches any peer, and why not. Other problems
     /// are left out, because the remaining peers take seconds to answer after a reconnection.
     static void printConnections(Console console, boolean json) {
-        Status status = status(console).orElse(null);
+        Status status = console.ask(Routes.STATUS).orElse(null);
         PeerCount peers = status == null ? null : status.peers();
         if (status == null || peers == null) {
             return;
@@ -37,14 +35,6 @@ final class NodeWarnings {
                                             + " of "
                                             + peers.total()
                                             + ".");
-        }
-    }
-
-    private static Optional<Status> status(Console console) {
-        try {
-            return Optional.of(console.agent().call(Routes.STATUS));
-        } catch (IOException _) {
-            return Optional.empty();
         }
     }
 }

@@ -4,13 +4,19 @@ package warren.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import warren.control.Message;
+import warren.control.PathInfo;
 import warren.control.PeerStatus;
 import warren.control.ReportText;
 import warren.control.Routes;
+import warren.net.port.Loopback;
 
 /// `warren peers`: the other nodes, and how this one reaches them.
 final class PeersCommand {
+    /// Enough digits to distinguish the nodes of a cluster; `--json` prints the whole id.
+    private static final int SHORT_ID = 8;
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "peers",
@@ -35,7 +41,65 @@ final class PeersCommand {
         if (json) {
             out.println(Message.jsonText(peers));
         } else {
-            PeersText.print(peers, new ReportText(out, console.report().columns()));
+            print(peers, new ReportText(out, console.report().columns()));
         }
+    }
+
+    static void print(List<PeerStatus> peers, ReportText report) {
+        PrintStream out = report.out();
+        if (peers.isEmpty()) {
+            out.println("No peers: this is the only node in the cluster.");
+            return;
+        }
+        Table table =
+                new Table(
+                        "NAME",
+                        "ID",
+                        "STATE",
+                        "PATH",
+                        "ENDPOINT",
+                        ">HANDSHAKE",
+                        ">RECEIVED",
+                        ">SENT",
+                        ">MTU",
+                        "VERSION",
+                        "CAPABILITIES",
+                        "BLOCKS");
+        for (PeerStatus peer : peers) {
+
+            String endpoint = shownEndpoint(peer.pathInfo(), peer.endpoint());
+            table.add(
+                    peer.name(),
+                    peer.id().substring(0, Math.min(SHORT_ID, peer.id().length())),
+                    peer.ephemeral() ? peer.state() + " (ephemeral)" : peer.state(),
+                    peer.path(),
+                    endpoint == null ? "-" : endpoint,
+                    Quantity.age(peer.lastHandshakeSeconds()),
+                    Quantity.bytes(peer.rxBytes()),
+                    Quantity.bytes(peer.txBytes()),
+                    String.valueOf(peer.mtu()),
+                    version(peer.version()),
+                    peer.capabilities().isEmpty() ? "-" : String.join(",", peer.capabilities()),
+                    peer.blocks().isEmpty() ? "-" : String.join(" ", peer.blocks()));
+        }
+        table.print(out);
+        peers.stream()
+                .flatMap(peer -> peer.problems().stream())
+                .distinct()
+                .forEach(problem -> report.paragraph("problem: ", problem));
+    }
+
+    static String version(@Nullable String version) {
+        return version == null ? "unknown" : version;
+    }
+
+    /// Null over WebSocket, where the tunnel's endpoint is on loopback and would mislead. The
+    /// tunnel keeps that endpoint while the path is down.
+    static @Nullable String shownEndpoint(PathInfo path, @Nullable String endpoint) {
+        boolean loopback =
+                endpoint != null
+                        && endpoint.startsWith("127.")
+                        && endpoint.endsWith(":" + Loopback.PORT);
+        return loopback || path.kind() == PathInfo.Kind.WEBSOCKET ? null : endpoint;
     }
 }

@@ -14,7 +14,7 @@ final class PendingRestart {
 
     static void report(Console console) {
         SettingsReport settings =
-                console.config() == null ? null : StatusExtras.ask(console, Routes.CONFIG);
+                console.config() == null ? null : console.ask(Routes.CONFIG).orElse(null);
         if (settings == null || settings.pending().isEmpty()) {
             return;
         }

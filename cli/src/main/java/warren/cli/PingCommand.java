@@ -45,7 +45,7 @@ final class PingCommand {
     }
 
     private static void print(PingReport report, PrintStream out) {
-        String endpoint = PeersText.shownEndpoint(report.pathInfo(), report.endpoint());
+        String endpoint = PeersCommand.shownEndpoint(report.pathInfo(), report.endpoint());
         String at = endpoint == null ? "" : " at " + endpoint;
         out.println(report.name() + ": " + report.path() + at + ", MTU " + report.mtu());
         Table table = new Table("FROM", "TO", ">ANSWERED", ">MIN MS", ">MAX MS");

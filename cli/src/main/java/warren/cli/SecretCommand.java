@@ -91,7 +91,7 @@ final class SecretCommand {
         SecretStatus.Schedule schedule = status.schedule();
         facts.add("rotation", schedule == null ? "not scheduled on this node" : describe(schedule));
         SecretFileStatus file =
-                status.epoch() == 1 ? StatusExtras.ask(console, Routes.SECRET_FILE) : null;
+                status.epoch() == 1 ? console.ask(Routes.SECRET_FILE).orElse(null) : null;
         if (file != null && file.admitsNodes()) {
             Long seconds = file.expiresInSeconds();
             facts.add(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 import warren.control.LaggingNode;
@@ -13,12 +12,12 @@ final class SecretLockouts {
 
     /// Names the members that the next rotation or eviction locks out.
     static void warnOfNext(Console console) {
-        warnOfNext(lagging(console), console);
+        warnOfNext(console.ask(Routes.LAGGING_NODES).orElse(List.of()), console);
     }
 
     /// Also names those that are locked out. Call it after a rotation or eviction.
     static void warnAfterRotation(Console console) {
-        List<LaggingNode> lagging = lagging(console);
+        List<LaggingNode> lagging = console.ask(Routes.LAGGING_NODES).orElse(List.of());
         String lockedOut = names(lagging, -1);
         if (!lockedOut.isEmpty()) {
             console.warn(
@@ -44,13 +43,5 @@ final class SecretLockouts {
                 .filter(node -> node.rotationsLeft() == rotationsLeft)
                 .map(LaggingNode::name)
                 .collect(Collectors.joining(", "));
-    }
-
-    private static List<LaggingNode> lagging(Console console) {
-        try {
-            return console.agent().call(Routes.LAGGING_NODES);
-        } catch (IOException _) { // a warning must not fail the command
-            return List.of();
-        }
     }
 }

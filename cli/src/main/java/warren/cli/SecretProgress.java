@@ -2,6 +2,7 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import warren.control.Routes;
@@ -17,7 +18,7 @@ final class SecretProgress {
 
     private static final int TIMEOUT_SECONDS = 60;
     private static final int TIMEOUT_MAX = 86_400;
-    private static final long POLL_MILLIS = 250;
+    private static final Duration POLL = Duration.ofMillis(250);
 
     private final Console console;
     private final boolean quiet;
@@ -42,7 +43,7 @@ final class SecretProgress {
             if (status.isDone() || endNanos - System.nanoTime() <= 0) {
                 return status;
             }
-            pause();
+            Console.pause(POLL);
         }
     }
 
@@ -63,15 +64,6 @@ final class SecretProgress {
                                     + " of "
                                     + status.alive()
                                     + " nodes have it");
-        }
-    }
-
-    private static void pause() throws IOException {
-        try {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted; the rotation continues in the background", e);
         }
     }
 }

@@ -36,7 +36,7 @@ final class StatusText {
                                 + status.peerVersions().stream()
                                         .map(
                                                 each ->
-                                                        PeersText.version(each.version())
+                                                        PeersCommand.version(each.version())
                                                                 + " ("
                                                                 + each.count()
                                                                 + ")")
@@ -66,7 +66,7 @@ final class StatusText {
     }
 
     private static String version(NodeStatus node) {
-        String version = PeersText.version(node.version());
+        String version = PeersCommand.version(node.version());
         return node.capabilities().isEmpty()
                 ? version
                 : version + " (capabilities: " + String.join(", ", node.capabilities()) + ")";

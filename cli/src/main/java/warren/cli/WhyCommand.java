@@ -2,8 +2,16 @@
 package warren.cli;
 
 import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.control.Attempt;
+import warren.control.Diagnosis;
+import warren.control.ReportText;
 import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
@@ -36,8 +44,84 @@ final class WhyCommand {
         if (arguments.has(Option.JSON)) {
             console.out().println(why.jsonText());
         } else {
-            WhyText.print(why, arguments.has(VERBOSE), console.report());
+            print(why, arguments.has(VERBOSE), console.report());
         }
         return Exit.DONE;
+    }
+
+    /// @param verbose whether to list every check
+    static void print(WhyResult why, boolean verbose, ReportText report) {
+        PrintStream out = report.out();
+        report.paragraph("", why.headline());
+        report.details(why.evidence(), List.of());
+        if (why.attempts().size() > 1) {
+            out.println();
+            table(why.attempts()).print(out);
+        }
+        if (!why.causeList().isEmpty()) {
+            out.println();
+            ExplanationText.printProblems(why.causeList(), report);
+        }
+        List<Diagnosis> others = new ArrayList<>(why.others());
+        if (verbose) {
+            others.addAll(why.unrelated());
+        }
+        if (!others.isEmpty()) {
+            out.println();
+            out.println("Also found:");
+            ExplanationText.printProblems(others, report);
+        }
+        if (verbose) {
+            ExplanationText.printSteps(why.steps(), why.diagnoses(), report);
+        } else if (!why.unrelated().isEmpty()) {
+            String codes =
+                    why.unrelated().stream()
+                            .map(Diagnosis::code)
+                            .distinct()
+                            .collect(Collectors.joining(", "));
+            out.println();
+            report.paragraph(
+                    "", "--verbose also shows problems that are not on this path: " + codes);
+        }
+    }
+
+    private static Table table(List<Attempt> attempts) {
+        // The first column is needed only if the source has replicas too.
+        int first = attempts.stream().map(WhyCommand::source).distinct().count() > 1 ? 0 : 1;
+        Table table = new Table(from(first, "FROM", "TO", "NODE", "NETWORK", "ADDRESS", "RESULT"));
+        for (Attempt it : attempts) {
+            table.add(
+                    from(
+                            first,
+                            source(it),
+                            it.target(),
+                            it.node(),
+                            Objects.requireNonNullElse(it.network(), "-"),
+                            it.address(),
+                            result(it) + (it.predicted() ? " (predicted)" : "")));
+        }
+        return table;
+    }
+
+    private static String[] from(int first, String... cells) {
+        return Arrays.copyOfRange(cells, first, cells.length);
+    }
+
+    private static String source(Attempt attempt) {
+        return attempt.source() + " on " + attempt.sourceNode();
+    }
+
+    private static String result(Attempt attempt) {
+        Long micros = attempt.micros();
+        return switch (attempt.outcome()) {
+            case CONNECTED -> micros == null ? "ok" : "ok, " + Attempt.timeText(micros);
+            case STALLS -> "transfers hang";
+            case NOTHING_LISTENS -> "nothing listens";
+            case LOCALHOST_ONLY -> "listens only on localhost";
+            case REFUSED_BY_RULE -> "refused by a rule";
+            case ISOLATED -> "no shared network";
+            case NO_PATH -> "no path";
+            case UNKNOWN -> "unknown";
+        };
     }
 }

@@ -75,7 +75,7 @@ class AddressesTextTest {
     private static String printed(AddressReport report) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8)) {
-            AddressesText.print(report, out);
+            AddressesCommand.print(report, out);
         }
         return bytes.toString(StandardCharsets.UTF_8);
     }

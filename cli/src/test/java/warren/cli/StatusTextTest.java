@@ -173,10 +173,10 @@ final class StatusTextTest {
                 gamma-in-berlin  c1b2c3d4  dead   none    -                    never       0 B  148 B  1280  unknown  -                   -
                 problem: cannot read gossip datagrams sent by beta
                 """,
-                printed(out -> PeersText.print(peers, out)));
+                printed(out -> PeersCommand.print(peers, out)));
         assertEquals(
                 "No peers: this is the only node in the cluster.\n",
-                printed(out -> PeersText.print(List.of(), out)));
+                printed(out -> PeersCommand.print(List.of(), out)));
     }
 
     @Test

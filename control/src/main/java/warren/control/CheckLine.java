@@ -35,10 +35,6 @@ public record CheckLine(String node, String about, State state, String text) imp
         return new CheckLine(node, about, State.BAD, text);
     }
 
-    public static CheckLine unknown(String node, String about, String text) {
-        return new CheckLine(node, about, State.UNKNOWN, text);
-    }
-
     /// Truncates the list, since another node may send any number of steps.
     static <T> List<T> truncated(List<T> steps) {
         return steps.stream().limit(MAX_STEPS).toList();

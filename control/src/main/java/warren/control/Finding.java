@@ -21,14 +21,6 @@ public record Finding(
         node = node == null ? null : Printable.of(node);
     }
 
-    public Finding withCommand(String line) {
-        return new Finding(code, cause, remedy, line, node);
-    }
-
-    public Finding on(String name) {
-        return new Finding(code, cause, remedy, command, name);
-    }
-
     /// The problem as one human-readable line.
     public String line() {
         return (node == null ? "" : "on " + node + ", ")

@@ -18,9 +18,6 @@ record SystemCall(MemorySegment address) {
     }
 
     /// Calls the function, and retries if a signal interrupts it.
-    int repeat(long a, long b) {
-        return repeat(a, b, 0);
-    }
 
     int repeat(long a, long b, long c) {
         return repeat(a, b, c, 0);

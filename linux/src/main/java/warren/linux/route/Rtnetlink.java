@@ -211,18 +211,6 @@ public final class Rtnetlink implements AutoCloseable {
                 Errno.ESRCH);
     }
 
-    /// Deletes the first rule that has this priority and was added with this protocol.
-    @CanIgnoreReturnValue
-    public boolean ruleDelete(Family family, int priority, int protocol) throws IOException {
-        return delete(
-                "rule delete " + priority,
-                RtnetlinkConstants.RTM_DELRULE,
-                RuleCodec.query(family)
-                        .u32(RtnetlinkConstants.FRA_PRIORITY, priority)
-                        .u8(RtnetlinkConstants.FRA_PROTOCOL, protocol),
-                Errno.ENOENT);
-    }
-
     /// Deletes the first rule that has all of this rule's selectors, even if it has further ones.
     @CanIgnoreReturnValue
     public boolean ruleDelete(RuleEntry rule) throws IOException {

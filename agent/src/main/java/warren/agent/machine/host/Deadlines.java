@@ -8,8 +8,4 @@ public final class Deadlines {
     public static long earlier(long one, long other) {
         return one - other < 0 ? one : other;
     }
-
-    public static long later(long one, long other) {
-        return one - other > 0 ? one : other;
-    }
 }

@@ -81,10 +81,6 @@ public final class NodeLookup {
                 : matchAnySpelling(wanted, gossip.view());
     }
 
-    public static Member findExactly(String wanted, MembersView view) throws RefusedException {
-        return required(wanted, match(wanted, view, String::equals));
-    }
-
     public static Member required(String wanted, @Nullable Member found) throws RefusedException {
         if (found == null) {
             throw RefusedException.of("no node named " + wanted, "see `warren peers`");
