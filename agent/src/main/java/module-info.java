@@ -23,8 +23,12 @@ module warren.agent {
     requires io.prometheus.writer.text;
 
     exports warren.agent;
-    exports warren.agent.base.config to warren.cli;
-exports warren.agent.base.problem to warren.cli;
-exports warren.agent.machine.configcheck to warren.cli;
-exports warren.agent.machine.process to warren.cli;
+    exports warren.agent.base.config to
+            warren.cli;
+    exports warren.agent.base.problem to
+            warren.cli;
+    exports warren.agent.machine.configcheck to
+            warren.cli;
+    exports warren.agent.machine.process to
+            warren.cli;
 }
