@@ -22,7 +22,8 @@ module warren.agent {
     requires io.prometheus.metrics.model;
     requires io.prometheus.writer.text;
 
-    exports warren.agent;
+    exports warren.agent to
+            warren.cli;
     exports warren.agent.base.config to
             warren.cli;
     exports warren.agent.base.problem to
