@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.crypto;
 
-import java.util.NoSuchElementException;
 import warren.linux.libc.CFunction;
 import warren.linux.libc.Native;
 
@@ -18,27 +17,27 @@ final class Evp {
     private static final Native.Library LIBRARY = Libcrypto.find().orElseThrow();
 
     /// `const EVP_CIPHER *EVP_chacha20_poly1305(void)`
-    static final CFunction EVP_chacha20_poly1305 = function("EVP_chacha20_poly1305");
+    static final CFunction EVP_chacha20_poly1305 = LIBRARY.require("EVP_chacha20_poly1305");
 
     /// `EVP_CIPHER_CTX *EVP_CIPHER_CTX_new(void)`
-    static final CFunction EVP_CIPHER_CTX_new = function("EVP_CIPHER_CTX_new");
+    static final CFunction EVP_CIPHER_CTX_new = LIBRARY.require("EVP_CIPHER_CTX_new");
 
     /// `void EVP_CIPHER_CTX_free(EVP_CIPHER_CTX *)`, which wipes the key.
-    static final CFunction EVP_CIPHER_CTX_free = function("EVP_CIPHER_CTX_free");
+    static final CFunction EVP_CIPHER_CTX_free = LIBRARY.require("EVP_CIPHER_CTX_free");
 
     /// `int EVP_CIPHER_CTX_ctrl(EVP_CIPHER_CTX *, int type, int arg, void *ptr)`
-    static final CFunction EVP_CIPHER_CTX_ctrl = function("EVP_CIPHER_CTX_ctrl");
+    static final CFunction EVP_CIPHER_CTX_ctrl = LIBRARY.require("EVP_CIPHER_CTX_ctrl");
 
     /// `int EVP_CipherInit_ex(EVP_CIPHER_CTX *, const EVP_CIPHER *, ENGINE *, const unsigned char
     /// *key, const unsigned char *iv, int enc)`
-    static final CFunction EVP_CipherInit_ex = function("EVP_CipherInit_ex");
+    static final CFunction EVP_CipherInit_ex = LIBRARY.require("EVP_CipherInit_ex");
 
     /// `int EVP_CipherUpdate(EVP_CIPHER_CTX *, unsigned char *out, int *outl, const unsigned char
     /// *in, int inl)`
-    static final CFunction EVP_CipherUpdate = function("EVP_CipherUpdate");
+    static final CFunction EVP_CipherUpdate = LIBRARY.require("EVP_CipherUpdate");
 
     /// `int EVP_CipherFinal_ex(EVP_CIPHER_CTX *, unsigned char *outm, int *outl)`
-    static final CFunction EVP_CipherFinal_ex = function("EVP_CipherFinal_ex");
+    static final CFunction EVP_CipherFinal_ex = LIBRARY.require("EVP_CipherFinal_ex");
 
     // <openssl/evp.h>
     static final int EVP_CTRL_AEAD_GET_TAG = 0x10;
@@ -48,10 +47,5 @@ final class Evp {
 
     static String libraryName() {
         return LIBRARY.name();
-    }
-
-    private static CFunction function(String name) {
-        return LIBRARY.function(name)
-                .orElseThrow(() -> new NoSuchElementException(LIBRARY.name() + " has no " + name));
     }
 }

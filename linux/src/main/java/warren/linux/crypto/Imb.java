@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.NoSuchElementException;
 import warren.linux.libc.CFunction;
 import warren.linux.libc.Native;
 
@@ -20,19 +19,19 @@ final class Imb {
     private static final Native.Library LIBRARY = IpsecMb.find().orElseThrow();
 
     /// `size_t imb_get_mb_mgr_size(void)`
-    static final CFunction imb_get_mb_mgr_size = function("imb_get_mb_mgr_size");
+    static final CFunction imb_get_mb_mgr_size = LIBRARY.require("imb_get_mb_mgr_size");
 
     /// `IMB_MGR *imb_set_pointers_mb_mgr(void *mem_ptr, uint64_t flags, unsigned reset_mgr)`
-    static final CFunction imb_set_pointers_mb_mgr = function("imb_set_pointers_mb_mgr");
+    static final CFunction imb_set_pointers_mb_mgr = LIBRARY.require("imb_set_pointers_mb_mgr");
 
     /// `void init_mb_mgr_auto(IMB_MGR *state, IMB_ARCH *arch)`
-    static final CFunction init_mb_mgr_auto = function("init_mb_mgr_auto");
+    static final CFunction init_mb_mgr_auto = LIBRARY.require("init_mb_mgr_auto");
 
     /// `void init_mb_mgr_avx2(IMB_MGR *state)` if the developer knob `WARREN_IPSEC_MB_ARCH` is
     /// `avx2`, so that benchmarks can leave AVX-512 unused. The library has no such setting.
     private static final CFunction init_mb_mgr =
             "avx2".equals(System.getenv("WARREN_IPSEC_MB_ARCH"))
-                    ? function("init_mb_mgr_avx2")
+                    ? LIBRARY.require("init_mb_mgr_avx2")
                     : init_mb_mgr_auto;
 
     /// The header demands this alignment of a manager's memory: a cache line.
@@ -139,10 +138,5 @@ final class Imb {
             throw new IllegalStateException(LIBRARY.name() + " does not support this processor");
         }
         return new CFunction(MemorySegment.ofAddress(address));
-    }
-
-    private static CFunction function(String name) {
-        return LIBRARY.function(name)
-                .orElseThrow(() -> new NoSuchElementException(LIBRARY.name() + " has no " + name));
     }
 }

@@ -38,19 +38,19 @@ public final class Curve25519 {
     private final CFunction clearErrors;
 
     private Curve25519(Native.Library library) {
-        newPrivateKey = library.function("EVP_PKEY_new_raw_private_key").orElseThrow();
-        newPublicKey = library.function("EVP_PKEY_new_raw_public_key").orElseThrow();
-        freeKey = library.function("EVP_PKEY_free").orElseThrow();
-        newContext = library.function("EVP_PKEY_CTX_new").orElseThrow();
-        freeContext = library.function("EVP_PKEY_CTX_free").orElseThrow();
-        deriveInit = library.function("EVP_PKEY_derive_init").orElseThrow();
-        deriveSetPeer = library.function("EVP_PKEY_derive_set_peer").orElseThrow();
-        derive = library.function("EVP_PKEY_derive").orElseThrow();
-        newDigest = library.function("EVP_MD_CTX_new").orElseThrow();
-        freeDigest = library.function("EVP_MD_CTX_free").orElseThrow();
-        verifyInit = library.function("EVP_DigestVerifyInit").orElseThrow();
-        verify = library.function("EVP_DigestVerify").orElseThrow();
-        clearErrors = library.function("ERR_clear_error").orElseThrow();
+        newPrivateKey = library.require("EVP_PKEY_new_raw_private_key");
+        newPublicKey = library.require("EVP_PKEY_new_raw_public_key");
+        freeKey = library.require("EVP_PKEY_free");
+        newContext = library.require("EVP_PKEY_CTX_new");
+        freeContext = library.require("EVP_PKEY_CTX_free");
+        deriveInit = library.require("EVP_PKEY_derive_init");
+        deriveSetPeer = library.require("EVP_PKEY_derive_set_peer");
+        derive = library.require("EVP_PKEY_derive");
+        newDigest = library.require("EVP_MD_CTX_new");
+        freeDigest = library.require("EVP_MD_CTX_free");
+        verifyInit = library.require("EVP_DigestVerifyInit");
+        verify = library.require("EVP_DigestVerify");
+        clearErrors = library.require("ERR_clear_error");
     }
 
     /// Empty if the host has no such library. One that is restricted to FIPS algorithms may load,

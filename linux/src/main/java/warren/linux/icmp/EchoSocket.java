@@ -85,15 +85,11 @@ public final class EchoSocket implements AutoCloseable {
 
     /// Makes [#send] fail for a packet that exceeds the path MTU, like `ping -M do`.
     public void forbidFragments() throws ErrnoException {
-        try (Arena arena = Arena.ofConfined()) {
-            Outcome.check(
-                    SocketCalls.setsockopt(
-                            fd.number(),
-                            ipv4 ? IPPROTO_IP : IPPROTO_IPV6,
-                            ipv4 ? IP_MTU_DISCOVER : IPV6_MTU_DISCOVER,
-                            arena.allocateFrom(JAVA_INT, IP_PMTUDISC_DO)),
-                    "setsockopt IP_MTU_DISCOVER");
-        }
+        int level = ipv4 ? IPPROTO_IP : IPPROTO_IPV6;
+        int option = ipv4 ? IP_MTU_DISCOVER : IPV6_MTU_DISCOVER;
+        Outcome.check(
+                SocketCalls.setsockopt(fd.number(), level, option, IP_PMTUDISC_DO),
+                "setsockopt IP_MTU_DISCOVER");
     }
 
     public Fd fd() {

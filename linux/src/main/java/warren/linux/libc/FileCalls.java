@@ -10,7 +10,6 @@ import java.lang.ref.Reference;
 public final class FileCalls {
     // <asm-generic/fcntl.h>
     public static final int O_RDONLY = 0;
-    public static final int O_WRONLY = 1;
     public static final int O_RDWR = 2;
     public static final int O_CREAT = 0x40;
     public static final int O_EXCL = 0x80;
@@ -35,7 +34,6 @@ public final class FileCalls {
     private static final SystemCall ioctl = SystemCall.of("ioctl");
     private static final SystemCall fcntl = SystemCall.of("fcntl");
     private static final SystemCall eventfd = SystemCall.of("eventfd");
-    private static final SystemCall chmod = SystemCall.of("chmod");
 
     private FileCalls() {}
 
@@ -115,13 +113,6 @@ public final class FileCalls {
         try (Arena arena = Arena.ofConfined()) {
             return RawSyscall.MKNODAT.call(
                     AT_FDCWD, arena.allocateFrom(path).address(), mode, device);
-        }
-    }
-
-    /// `chmod(2)`.
-    public static int chmod(String path, int mode) {
-        try (Arena arena = Arena.ofConfined()) {
-            return chmod.once(arena.allocateFrom(path).address(), mode);
         }
     }
 }

@@ -95,5 +95,11 @@ public final class Native {
                         : Optional.of(new CFunction(MemorySegment.ofAddress(address)));
             }
         }
+
+        /// @throws NoSuchElementException if the library lacks the function
+        public CFunction require(String symbol) {
+            return function(symbol)
+                    .orElseThrow(() -> new NoSuchElementException(name + " has no " + symbol));
+        }
     }
 }

@@ -9,17 +9,9 @@ import java.lang.foreign.MemorySegment;
 /// call them on a platform thread that exits afterwards.
 public final class ProcessCalls {
     // <linux/sched.h>
-    public static final int CLONE_NEWNS = 0x00020000;
     public static final int CLONE_NEWNET = 0x40000000;
     // <linux/mount.h>
-    public static final long MS_NOSUID = 2;
-    public static final long MS_NODEV = 4;
-    public static final long MS_NOEXEC = 8;
     public static final long MS_BIND = 4096;
-    public static final long MS_REC = 16384;
-    public static final long MS_PRIVATE = 1 << 18;
-    public static final long MS_SLAVE = 1 << 19;
-    public static final long MS_SHARED = 1 << 20;
     // <linux/fs.h>
     public static final int MNT_DETACH = 2;
 
@@ -67,11 +59,6 @@ public final class ProcessCalls {
     /// `setsid(2)`: returns the new session's id.
     public static int setsid() {
         return setsid.once();
-    }
-
-    /// `gettid(2)`: the calling thread's id in `/proc/self/task`.
-    public static int gettid() {
-        return RawSyscall.GETTID.call(0, 0, 0, 0);
     }
 
     /// `geteuid(2)`: unsigned, and never an error.

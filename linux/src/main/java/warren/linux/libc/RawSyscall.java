@@ -4,8 +4,6 @@ package warren.linux.libc;
 /// System calls made by number through `syscall(2)`, because glibc 2.28 exports no function for
 /// them. On architectures other than x86-64 and AArch64 they fail with `ENOSYS`.
 enum RawSyscall {
-    /// Exported since glibc 2.30.
-    GETTID(186, 178),
     /// Exported since glibc 2.33.
     MKNODAT(259, 33),
 

@@ -8,7 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import warren.linux.errno.Errno;
 
-/// Sockets: `socket(2)`, `socket(7)`, `recvmmsg(2)`, `poll(2)`, `if_nametoindex(3)`. Methods return
+/// Sockets: `socket(2)`, `socket(7)`, `recvmmsg(2)`, `poll(2)`. Methods return
 /// the result or `-errno`. They do not keep buffers after the call. Thread-safe: no state.
 public final class SocketCalls {
     // <bits/socket.h>, the same on every Linux architecture Java runs on.
@@ -22,7 +22,6 @@ public final class SocketCalls {
     public static final int SOCK_NONBLOCK = 0x800;
     public static final int SOCK_CLOEXEC = 0x80000;
     public static final int MSG_PEEK = 0x2;
-    public static final int MSG_CTRUNC = 0x8;
     public static final int MSG_TRUNC = 0x20;
     public static final int MSG_DONTWAIT = 0x40;
     // <asm-generic/socket.h>
@@ -53,7 +52,6 @@ public final class SocketCalls {
     private static final SystemCall recvmmsg = SystemCall.of("recvmmsg");
     private static final SystemCall sendmmsg = SystemCall.of("sendmmsg");
     private static final SystemCall poll = SystemCall.of("poll");
-    private static final SystemCall if_nametoindex = SystemCall.of("if_nametoindex");
 
     private SocketCalls() {}
 
@@ -183,14 +181,6 @@ public final class SocketCalls {
             return ready == -Errno.EINTR ? 0 : ready;
         } finally {
             Reference.reachabilityFence(pollfds);
-        }
-    }
-
-    /// `if_nametoindex(3)` in the calling thread's network namespace: the index, or `-ENODEV`.
-    public static int if_nametoindex(String name) {
-        try (Arena arena = Arena.ofConfined()) {
-            int index = if_nametoindex.once(arena.allocateFrom(name).address());
-            return index == 0 ? -CallState.errno(CallState.current()) : index;
         }
     }
 }

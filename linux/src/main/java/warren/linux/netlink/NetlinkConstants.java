@@ -4,7 +4,6 @@ package warren.linux.netlink;
 /// Numbers of `include/uapi/linux/netlink.h`, `genetlink.h` and `include/linux/socket.h`, with the
 /// kernel's spelling.
 public final class NetlinkConstants {
-    public static final int AF_NETLINK = 16;
     public static final int NETLINK_ROUTE = 0;
     public static final int NETLINK_NETFILTER = 12;
     public static final int NETLINK_GENERIC = 16;
@@ -17,18 +16,15 @@ public final class NetlinkConstants {
     static final int NLMSG_ERROR = 2;
     static final int NLMSG_DONE = 3;
     static final int NLMSG_OVERRUN = 4;
-    public static final int NLMSG_MIN_TYPE = 0x10;
 
     public static final int NLM_F_REQUEST = 0x01;
     public static final int NLM_F_MULTI = 0x02;
     public static final int NLM_F_ACK = 0x04;
-    public static final int NLM_F_ECHO = 0x08;
     static final int NLM_F_DUMP_INTR = 0x10;
     public static final int NLM_F_DUMP = 0x100 | 0x200; // NLM_F_ROOT | NLM_F_MATCH
     public static final int NLM_F_REPLACE = 0x100;
     public static final int NLM_F_EXCL = 0x200;
     public static final int NLM_F_CREATE = 0x400;
-    public static final int NLM_F_APPEND = 0x800;
     static final int NLM_F_CAPPED = 0x100;
     static final int NLM_F_ACK_TLVS = 0x200;
 
@@ -38,7 +34,6 @@ public final class NetlinkConstants {
 
     // struct nlattr: u16 len, u16 type. NLA_ALIGNTO is 4.
     static final int NLA_HDRLEN = 2 + 2;
-    static final int NLA_ALIGNTO = 4;
     static final int NLA_F_NESTED = 1 << 15;
     static final int NLA_TYPE_MASK = 0x3fff; // ~(NLA_F_NESTED | NLA_F_NET_BYTEORDER)
     static final int NLA_MAX_LENGTH = 0xffff;

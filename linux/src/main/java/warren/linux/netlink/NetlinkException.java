@@ -9,9 +9,7 @@ import warren.linux.errno.Errno;
 public final class NetlinkException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private final String operation;
     private final int errno;
-    private final String kernelText;
 
     /// @param operation the request and its target, such as `route replace 10.100.0.0/16 dev wg0`
     /// @param errno positive
@@ -22,21 +20,11 @@ public final class NetlinkException extends IOException {
                         + ": "
                         + Errno.describe(errno)
                         + (kernelText.isEmpty() ? "" : ": " + kernelText));
-        this.operation = operation;
-        this.errno = errno;
-        this.kernelText = kernelText;
-    }
 
-    public String operation() {
-        return operation;
+        this.errno = errno;
     }
 
     public int errno() {
         return errno;
-    }
-
-    /// The kernel's extended acknowledgement, such as `Nexthop has invalid gateway`, or empty.
-    public String kernelText() {
-        return kernelText;
     }
 }

@@ -82,7 +82,7 @@ public final class NetlinkSocket implements AutoCloseable {
         var fd =
                 new Fd(
                         Outcome.check(
-                                SocketCalls.socket(NetlinkConstants.AF_NETLINK, type, protocol),
+                                SocketCalls.socket(SocketCalls.AF_NETLINK, type, protocol),
                                 "socket AF_NETLINK",
                                 protocol));
         try {
@@ -230,7 +230,7 @@ public final class NetlinkSocket implements AutoCloseable {
     private static int bindToKernel(int fd) throws ErrnoException {
         try (Arena arena = Arena.ofConfined()) {
             var address = arena.allocate(SOCKADDR_NL_LENGTH, Integer.BYTES);
-            address.set(JAVA_SHORT, 0, (short) NetlinkConstants.AF_NETLINK);
+            address.set(JAVA_SHORT, 0, (short) SocketCalls.AF_NETLINK);
             Outcome.check(SocketCalls.bind(fd, address), "bind netlink");
             Outcome.check(SocketCalls.connect(fd, address), "connect netlink");
             Outcome.check(SocketCalls.getsockname(fd, address), "getsockname netlink");

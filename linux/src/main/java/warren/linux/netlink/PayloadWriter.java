@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netlink;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -19,12 +16,6 @@ import java.util.function.Consumer;
 /// Numbers are in the host's byte order unless a method says otherwise. A value that does not fit
 /// its attribute is a bug and throws `IllegalArgumentException`. Confined to one thread.
 public final class PayloadWriter {
-    private static final VarHandle U16 =
-            MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.nativeOrder());
-    private static final VarHandle U32 =
-            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
-    private static final VarHandle U64 =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     private byte[] buffer = new byte[128];
     private int length;
@@ -45,13 +36,13 @@ public final class PayloadWriter {
 
     public PayloadWriter field16(int value) {
         int at = reserve(2);
-        U16.set(buffer, at, (short) value);
+        PayloadReader.U16.set(buffer, at, (short) value);
         return this;
     }
 
     public PayloadWriter field32(int value) {
         int at = reserve(4);
-        U32.set(buffer, at, value);
+        PayloadReader.U32.set(buffer, at, value);
         return this;
     }
 
@@ -63,7 +54,7 @@ public final class PayloadWriter {
 
     public PayloadWriter u16(int type, int value) {
         int at = attribute(type, 2);
-        U16.set(buffer, at, (short) value);
+        PayloadReader.U16.set(buffer, at, (short) value);
         return this;
     }
 
@@ -77,13 +68,7 @@ public final class PayloadWriter {
 
     public PayloadWriter u32(int type, int value) {
         int at = attribute(type, 4);
-        U32.set(buffer, at, value);
-        return this;
-    }
-
-    public PayloadWriter u64(int type, long value) {
-        int at = attribute(type, 8);
-        U64.set(buffer, at, value);
+        PayloadReader.U32.set(buffer, at, value);
         return this;
     }
 
@@ -99,19 +84,13 @@ public final class PayloadWriter {
         return bytes(type, Arrays.copyOf(text, text.length + 1));
     }
 
-    /// An attribute without a value: its presence is the information.
-    public PayloadWriter flag(int type) {
-        attribute(type, 0);
-        return this;
-    }
-
     /// An attribute whose value is a list of attributes, marked `NLA_F_NESTED`. The content may
     /// start with fields of its own, as `VETH_INFO_PEER` does.
     public PayloadWriter nested(int type, Consumer<PayloadWriter> content) {
         int valueAt = attribute(type | NetlinkConstants.NLA_F_NESTED, 0);
         content.accept(this);
         int headerAt = valueAt - NetlinkConstants.NLA_HDRLEN;
-        U16.set(buffer, headerAt, (short) checkedLength(length - headerAt));
+        PayloadReader.U16.set(buffer, headerAt, (short) checkedLength(length - headerAt));
         return this;
     }
 
@@ -130,8 +109,8 @@ public final class PayloadWriter {
         int total = checkedLength(NetlinkConstants.NLA_HDRLEN + valueLength);
         reserve(NetlinkConstants.align(length) - length);
         int at = reserve(NetlinkConstants.align(total));
-        U16.set(buffer, at, (short) total);
-        U16.set(buffer, at + 2, (short) type);
+        PayloadReader.U16.set(buffer, at, (short) total);
+        PayloadReader.U16.set(buffer, at + 2, (short) type);
         return at + NetlinkConstants.NLA_HDRLEN;
     }
 

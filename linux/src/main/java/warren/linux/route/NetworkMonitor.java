@@ -9,7 +9,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
-import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netlink.NetlinkConstants;
 import warren.linux.netlink.NetlinkMessage;
 import warren.linux.netlink.NetlinkRequest;
@@ -64,12 +63,6 @@ public final class NetworkMonitor implements AutoCloseable {
     /// Uses the calling thread's namespace.
     public static NetworkMonitor open(Set<Topic> topics) throws IOException {
         return open(topics, RECEIVE_BUFFER);
-    }
-
-    /// Uses another namespace, and keeps it alive until the monitor is closed.
-    public static NetworkMonitor open(NetworkNamespace namespace, Set<Topic> topics)
-            throws IOException {
-        return namespace.run(() -> open(topics));
     }
 
     static NetworkMonitor open(Set<Topic> topics, int receiveBuffer) throws IOException {

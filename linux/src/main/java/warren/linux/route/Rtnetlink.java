@@ -53,15 +53,12 @@ public final class Rtnetlink implements AutoCloseable {
 
     /// Null if no link has that index.
     public @Nullable Link link(int index) throws IOException {
-        return getLink("link show " + index, LinkCodec.query(index, null), LinkCodec::decode);
+        return getLink("link show " + index, LinkCodec.query(index, null));
     }
 
     /// Null if no link has that name.
     public @Nullable Link link(String name) throws IOException {
-        return getLink(
-                "link show " + name,
-                LinkCodec.query(0, LinkSettings.requireName(name)),
-                LinkCodec::decode);
+        return getLink("link show " + name, LinkCodec.query(0, LinkSettings.requireName(name)));
     }
 
     /// The other end of a veth pair; null if it is gone or in the same namespace.
@@ -73,7 +70,7 @@ public final class Rtnetlink implements AutoCloseable {
                 LinkCodec.query(veth.peer(), null)
                         .u32(RtnetlinkConstants.IFLA_TARGET_NETNSID, veth.peerNamespace());
         try {
-            return getLink("link show peer of " + veth.name(), query, LinkCodec::decode);
+            return getLink("link show peer of " + veth.name(), query);
         } catch (NetlinkException e) {
             if (e.errno() == Errno.EINVAL) { // the namespace is gone
                 return null;
@@ -179,10 +176,8 @@ public final class Rtnetlink implements AutoCloseable {
     public @Nullable Route routeTo(IpAddress destination, int mark) throws IOException {
         String operation = "route get " + destination;
         var query = RouteCodec.lookup(destination, mark);
-        var request = new NetlinkRequest(operation, RtnetlinkConstants.RTM_GETROUTE, 0, query);
         try {
-            var found = NetlinkMessage.decode(operation, socket.ask(request), RouteCodec::decode);
-            return found.isEmpty() ? null : found.getFirst();
+            return get(operation, RtnetlinkConstants.RTM_GETROUTE, query, RouteCodec::decode);
         } catch (NetlinkException e) {
             return switch (e.errno()) {
                 // Routes of type prohibit and blackhole return the last two errors.
@@ -239,11 +234,6 @@ public final class Rtnetlink implements AutoCloseable {
                 RuleCodec::decodeEntry);
     }
 
-    public List<Rule> rules(Family family) throws IOException {
-        return list(
-                "rule", RtnetlinkConstants.RTM_GETRULE, RuleCodec.query(family), RuleCodec::decode);
-    }
-
     /// The neighbours of all links and both families, without proxies.
     public List<Neighbour> neighbours() throws IOException {
         return list(
@@ -283,10 +273,10 @@ public final class Rtnetlink implements AutoCloseable {
                 NeighbourCodec.header(RtnetlinkConstants.AF_BRIDGE, 0, 0, 0)
                         .u32(RtnetlinkConstants.NDA_MASTER, bridge)
                         .bytes(RtnetlinkConstants.NDA_LLADDR, address.toBytes());
-        var request = new NetlinkRequest(operation, RtnetlinkConstants.RTM_GETNEIGH, 0, query);
         try {
-            var found = NetlinkMessage.decode(operation, socket.ask(request), NeighbourCodec::link);
-            return found.isEmpty() ? 0 : found.getFirst();
+            Integer port =
+                    get(operation, RtnetlinkConstants.RTM_GETNEIGH, query, NeighbourCodec::link);
+            return port == null ? 0 : port;
         } catch (NetlinkException e) {
             if (e.errno() == Errno.ENOENT || e.errno() == Errno.EINVAL) { // or the bridge is gone
                 return 0;
@@ -353,19 +343,26 @@ public final class Rtnetlink implements AutoCloseable {
         }
     }
 
-    private <T> @Nullable T getLink(
-            String operation, PayloadWriter query, Function<PayloadReader, @Nullable T> codec)
-            throws IOException {
+    private @Nullable Link getLink(String operation, PayloadWriter query) throws IOException {
         try {
-            var request = new NetlinkRequest(operation, RtnetlinkConstants.RTM_GETLINK, 0, query);
-            var found = NetlinkMessage.decode(operation, socket.ask(request), codec);
-            return found.isEmpty() ? null : found.getFirst();
+            return get(operation, RtnetlinkConstants.RTM_GETLINK, query, LinkCodec::decode);
         } catch (NetlinkException e) {
             if (e.errno() == Errno.ENODEV) {
                 return null;
             }
             throw e;
         }
+    }
+
+    private <T> @Nullable T get(
+            String operation,
+            int type,
+            PayloadWriter query,
+            Function<PayloadReader, @Nullable T> decoder)
+            throws IOException {
+        var answer = socket.ask(new NetlinkRequest(operation, type, 0, query));
+        List<T> found = NetlinkMessage.decode(operation, answer, decoder);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     private void execute(String operation, int type, int flags, PayloadWriter payload)

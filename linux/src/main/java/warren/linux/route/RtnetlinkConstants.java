@@ -72,14 +72,12 @@ public final class RtnetlinkConstants {
     static final int RTA_VIA = 18;
     static final int RTAX_MTU = 2;
     static final int RTNH_F_ONLINK = 4;
-    static final int RTM_F_CLONED = 0x200;
     public static final int RT_TABLE_UNSPEC = 0;
     public static final int RT_TABLE_DEFAULT = 253;
     public static final int RT_TABLE_MAIN = 254;
     public static final int RT_TABLE_LOCAL = 255;
     public static final int RTPROT_KERNEL = 2;
     public static final int RTPROT_BOOT = 3;
-    public static final int RTPROT_STATIC = 4;
 
     static final int FIB_RULE_INVERT = 2;
     static final int FRA_DST = 1;

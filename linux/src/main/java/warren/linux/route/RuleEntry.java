@@ -18,9 +18,4 @@ public record RuleEntry(
             @Nullable IpPrefix source, @Nullable String inputLink, int mark, int markMask) {
         public static final Selectors NONE = new Selectors(null, null, 0, 0);
     }
-
-    /// A rule that selects only by destination.
-    public RuleEntry(Rule rule, IpPrefix destination, int protocol) {
-        this(rule, destination, Selectors.NONE, 0, protocol);
-    }
 }

@@ -5,7 +5,6 @@ package warren.linux.route;
 /// `include/uapi/linux/rtnetlink.h`. Administrators may define numbers without a name.
 public record Scope(int number) {
     public static final Scope UNIVERSE = new Scope(0);
-    public static final Scope SITE = new Scope(200);
     public static final Scope LINK = new Scope(253);
     public static final Scope HOST = new Scope(254);
     public static final Scope NOWHERE = new Scope(255);

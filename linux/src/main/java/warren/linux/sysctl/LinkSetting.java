@@ -13,25 +13,13 @@ public enum LinkSetting {
     IPV4_SRC_VALID_MARK("ipv4", "src_valid_mark"),
     /// Whether to drop unicast packets that arrive as a link-layer broadcast or multicast.
     IPV4_DROP_UNICAST_IN_L2_MULTICAST("ipv4", "drop_unicast_in_l2_multicast"),
-    /// Whether to answer ARP requests for addresses to which the host would forward.
-    IPV4_PROXY_ARP("ipv4", "proxy_arp"),
-    /// Whether to accept packets whose source is an address of the host.
-    IPV4_ACCEPT_LOCAL("ipv4", "accept_local"),
-    /// Which ARP requests to answer; 1: only those for addresses of the link itself.
-    IPV4_ARP_IGNORE("ipv4", "arp_ignore"),
-    IPV4_SEND_REDIRECTS("ipv4", "send_redirects"),
     /// Has no meaning for the kernel; programs can use it to mark a link.
     IPV4_TAG("ipv4", "tag"),
     IPV6_DISABLE("ipv6", "disable_ipv6"),
     IPV6_FORWARDING("ipv6", "forwarding"),
     /// Forwards the link's packets even if `all` does not forward (Linux 6.17).
     IPV6_FORCE_FORWARDING("ipv6", "force_forwarding"),
-    IPV6_ACCEPT_RA("ipv6", "accept_ra"),
-    IPV6_ACCEPT_DAD("ipv6", "accept_dad"),
-    IPV6_PROXY_NDP("ipv6", "proxy_ndp"),
-    /// How the link-local address is generated: 0 from the link address, 1 none, 2 stable-privacy,
-    /// 3 random.
-    IPV6_ADDR_GEN_MODE("ipv6", "addr_gen_mode");
+    IPV6_ACCEPT_RA("ipv6", "accept_ra");
 
     final String protocol;
     final String file;

@@ -20,9 +20,6 @@ public final class Sysctl {
     /// The pseudo link whose settings the kernel combines with each link's own.
     public static final String ALL = "all";
 
-    /// The pseudo link from which new links copy their settings.
-    public static final String DEFAULT = "default";
-
     private final Path path;
 
     private Sysctl(Path path) {

@@ -65,10 +65,6 @@ public final class ReceiveBatch {
         return got;
     }
 
-    public int capacity() {
-        return headers.capacity();
-    }
-
     /// The number of messages in the last receive.
     public int count() {
         return count;

@@ -4,7 +4,6 @@ package warren.linux.wireguard;
 import java.io.IOException;
 import java.util.List;
 import warren.linux.errno.Errno;
-import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netlink.GenericFamily;
 import warren.linux.netlink.NetlinkConstants;
 import warren.linux.netlink.NetlinkException;
@@ -39,11 +38,6 @@ public final class Wireguard implements AutoCloseable {
             socket.close();
             throw e;
         }
-    }
-
-    /// Uses another namespace, and keeps it alive until this object is closed.
-    public static Wireguard open(NetworkNamespace namespace) throws IOException {
-        return namespace.run(Wireguard::open);
     }
 
     /// A consistent snapshot of a device's state.

@@ -29,7 +29,6 @@ final class CallsTest {
     void failedCallReturnsNegativeErrno() {
         assertEquals(-Errno.ENOENT, FileCalls.open("/no/such/file", FileCalls.O_RDONLY, 0));
         assertEquals(-Errno.EBADF, FileCalls.close(-1));
-        assertEquals(-Errno.ENODEV, SocketCalls.if_nametoindex("wionone"));
     }
 
     @Test
@@ -39,8 +38,6 @@ final class CallsTest {
         int fd = Outcome.check(FileCalls.open(file.toString(), flags, 0b110_000_000), "open");
         assertEquals(0, FileCalls.close(fd));
         assertEquals("rw-------", modeOf(file));
-        assertEquals(0, FileCalls.chmod(file.toString(), 0b100_000_000));
-        assertEquals("r--------", modeOf(file));
     }
 
     @Test
@@ -139,11 +136,6 @@ final class CallsTest {
         assertEquals(0, FileCalls.mknod(node.toString(), privateFifo, 0));
         assertEquals(privateFifo, Files.getAttribute(node, "unix:mode"));
         assertEquals(-Errno.EEXIST, FileCalls.mknod(node.toString(), privateFifo, 0));
-    }
-
-    @Test
-    void threadIdIsListedInProcTasks() {
-        assertTrue(Files.exists(Path.of("/proc/self/task/" + ProcessCalls.gettid())));
     }
 
     @Test

@@ -31,8 +31,9 @@ class AcknowledgementTest {
                 error(CAPPED | TLVS, "9bffffff" + REQUEST + "20000100" + text + "0800020024000000");
         var thrown = assertThrows(NetlinkException.class, () -> ack.check("route add"));
         assertEquals(Errno.ENETUNREACH, thrown.errno());
-        assertEquals("Nexthop has invalid gateway (at byte 36)", thrown.kernelText());
-        assertEquals("route add", thrown.operation());
+        assertEquals(
+                "route add: ENETUNREACH (network is unreachable): Nexthop has invalid gateway (at byte 36)",
+                thrown.getMessage());
     }
 
     @Test

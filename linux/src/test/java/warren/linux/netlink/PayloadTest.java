@@ -30,8 +30,8 @@ class PayloadTest {
                         .u16(2, 0xbbaa)
                         .big16(3, 0xaabb)
                         .string(4, "wnl0")
-                        .flag(5)
-                        .u64(6, 0x0807060504030201L);
+                        .bytes(5, new byte[0])
+                        .bytes(6, new byte[] {1, 2, 3, 4, 5, 6, 7, 8});
         assertEquals(
                 "01020304"
                         + "05000100aa000000"

@@ -47,7 +47,7 @@ class NetworkMonitorTest {
 
     @Test
     void reportsTheLifecycleOfALink() throws IOException {
-        try (var monitor = NetworkMonitor.open(here.namespace(), Set.of(Topic.LINKS))) {
+        try (var monitor = here.namespace().run(() -> NetworkMonitor.open(Set.of(Topic.LINKS)))) {
             here.ip("link add wnl0 type bridge");
             here.ip("link set wnl0 mtu 1400");
             here.ip("link set wnl0 up");
@@ -76,7 +76,7 @@ class NetworkMonitorTest {
         for (int i = 0; i < 40; i++) { // more than the kernel puts into one message
             here.ip("link add wnl" + i + " type bridge");
         }
-        try (var monitor = NetworkMonitor.open(here.namespace(), Set.of(Topic.LINKS))) {
+        try (var monitor = here.namespace().run(() -> NetworkMonitor.open(Set.of(Topic.LINKS)))) {
             monitor.announceLinks();
             here.ip("link set wnl7 mtu 1234");
             var seen = new ArrayList<String>();
@@ -98,7 +98,8 @@ class NetworkMonitorTest {
         Sysctl setting = Sysctl.of(forwarding, Sysctl.ALL);
         here.namespace().run(() -> setting.write(1));
         try (var monitor =
-                NetworkMonitor.open(here.namespace(), Set.of(Topic.SETTINGS, Topic.LINKS))) {
+                here.namespace()
+                        .run(() -> NetworkMonitor.open(Set.of(Topic.SETTINGS, Topic.LINKS)))) {
             here.namespace().run(() -> setting.write(0));
             here.ip("link set lo mtu 1400"); // so that some event arrives
             assertEquals(NetworkEvent.Resync.SETTINGS, monitor.receive());
@@ -130,7 +131,11 @@ class NetworkMonitorTest {
         here.ip("link add wnl0 type veth peer name wnl1");
         here.ip("link set wnl0 master wnlbr");
         try (var monitor =
-                NetworkMonitor.open(here.namespace(), EnumSet.of(Topic.LINKS, Topic.NEIGHBOURS))) {
+                here.namespace()
+                        .run(
+                                () ->
+                                        NetworkMonitor.open(
+                                                EnumSet.of(Topic.LINKS, Topic.NEIGHBOURS)))) {
             here.ip("link set wnl0 nomaster");
             here.ip("link set wnl1 mtu 1234");
             NetworkEvent event;
@@ -145,7 +150,8 @@ class NetworkMonitorTest {
     void reportsEveryTopic() throws IOException {
         here.ip("link add wnl0 type bridge");
         here.ip("link set wnl0 up");
-        try (var monitor = NetworkMonitor.open(here.namespace(), EnumSet.allOf(Topic.class))) {
+        try (var monitor =
+                here.namespace().run(() -> NetworkMonitor.open(EnumSet.allOf(Topic.class)))) {
             here.ip("addr add 192.0.2.1/24 dev wnl0");
             here.ip("route add 10.100.0.0/16 dev wnl0");
             here.ip("rule add to 10.100.0.0/16 lookup 5100 priority 100");
@@ -179,7 +185,7 @@ class NetworkMonitorTest {
 
     @Test
     void closeWakesTheWaitingThread() throws Exception {
-        var monitor = NetworkMonitor.open(here.namespace(), Set.of(Topic.LINKS));
+        var monitor = here.namespace().run(() -> NetworkMonitor.open(Set.of(Topic.LINKS)));
         var waiting = new FutureTask<>(monitor::receive);
         var thread = Thread.ofPlatform().name("wnl-waiting").start(waiting);
         while (thread.getState() != Thread.State.RUNNABLE) {

@@ -473,7 +473,9 @@ class RtnetlinkTest {
                         .build();
         var refusal = assertThrows(NetlinkException.class, () -> rtnetlink.routeAdd(route));
         assertEquals(Errno.ENETUNREACH, refusal.errno());
-        assertEquals("Nexthop has invalid gateway", refusal.kernelText());
+        assertTrue(
+                refusal.getMessage().endsWith("): Nexthop has invalid gateway"),
+                refusal.getMessage());
         assertEquals(
                 "route add 10.100.0.0/16: ENETUNREACH (network is unreachable): "
                         + "Nexthop has invalid gateway",
@@ -485,11 +487,11 @@ class RtnetlinkTest {
         here.ip("rule add iif wnl0 from 10.100.0.0/16 lookup 70000 priority 100");
         here.ip("rule add not to 10.100.0.0/16 fwmark 0x51/0xff prohibit priority 101");
         here.ip("-6 rule add to fd00::/8 unreachable priority 102");
-        var v4 = rtnetlink.rules(Family.INET);
+        var v4 = rtnetlink.ruleEntries(Family.INET).stream().map(RuleEntry::rule).toList();
         assertEquals(new Rule(Family.INET, 100, Rule.Action.LOOKUP, 70000), v4.get(1));
         assertEquals(new Rule(Family.INET, 101, Rule.Action.PROHIBIT, 0), v4.get(2));
         assertEquals(5, v4.size());
-        var v6 = rtnetlink.rules(Family.INET6);
+        var v6 = rtnetlink.ruleEntries(Family.INET6).stream().map(RuleEntry::rule).toList();
         assertEquals(new Rule(Family.INET6, 102, Rule.Action.UNREACHABLE, 0), v6.get(1));
         assertEquals(3, v6.size());
     }

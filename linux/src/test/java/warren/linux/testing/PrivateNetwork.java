@@ -3,6 +3,8 @@ package warren.linux.testing;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -54,7 +56,8 @@ public final class PrivateNetwork implements AutoCloseable {
 
     private static int enter() throws IOException {
         Outcome.check(ProcessCalls.unshare(ProcessCalls.CLONE_NEWNET), "unshare CLONE_NEWNET");
-        return ProcessCalls.gettid();
+        Path task = Files.readSymbolicLink(Path.of("/proc/thread-self")); // PID/task/TID
+        return Integer.parseInt(task.getFileName().toString());
     }
 
     /// The path for `setns` and `--netns`, valid while this is open.

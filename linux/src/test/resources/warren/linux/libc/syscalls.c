@@ -6,7 +6,6 @@
 #include <sys/syscall.h>
 
 int main(void) {
-    printf("GETTID %d\n", SYS_gettid);
     printf("MKNODAT %d\n", SYS_mknodat);
     printf("BPF %d\n", SYS_bpf);
     printf("SECCOMP %d\n", SYS_seccomp);

@@ -133,7 +133,7 @@ public final class FakeKernel implements Kernel {
     /// Adds a rule, as an administrator would.
     public void rule(Rule rule) {
         String any = rule.family() == Family.INET ? "0.0.0.0/0" : "::/0";
-        rules.add(new RuleEntry(rule, IpPrefix.parse(any), 0));
+        rules.add(new RuleEntry(rule, IpPrefix.parse(any), RuleEntry.Selectors.NONE, 0, 0));
     }
 
     @Override

@@ -71,7 +71,10 @@ class PolicyRulesTest {
     void precedesARuleForTheOverlayOnlyIfThatRuleUsesTheMainTable() {
         for (int table : List.of(7, 254)) {
             Rule rule = new Rule(Family.INET, 100, Rule.Action.LOOKUP, table);
-            kernel.apply(new Change.AddRule(new RuleEntry(rule, OVERLAY.getFirst(), 0)));
+            kernel.apply(
+                    new Change.AddRule(
+                            new RuleEntry(
+                                    rule, OVERLAY.getFirst(), RuleEntry.Selectors.NONE, 0, 0)));
 
             assertEquals(table == 7 ? List.of(32765) : List.of(99, 32765), reconcile(OVERLAY));
         }
@@ -82,8 +85,11 @@ class PolicyRulesTest {
         IpPrefix exception = IpPrefix.parse("10.100.0.5/32");
         Rule main = new Rule(Family.INET, 100, Rule.Action.LOOKUP, 254);
         Rule block = new Rule(Family.INET, 200, Rule.Action.PROHIBIT, 0);
-        kernel.apply(new Change.AddRule(new RuleEntry(main, exception, 0)));
-        kernel.apply(new Change.AddRule(new RuleEntry(block, OVERLAY.getFirst(), 0)));
+        kernel.apply(
+                new Change.AddRule(new RuleEntry(main, exception, RuleEntry.Selectors.NONE, 0, 0)));
+        kernel.apply(
+                new Change.AddRule(
+                        new RuleEntry(block, OVERLAY.getFirst(), RuleEntry.Selectors.NONE, 0, 0)));
 
         assertEquals(List.of(99, 32765), reconcile(OVERLAY));
         for (RuleEntry rule : ours()) {
