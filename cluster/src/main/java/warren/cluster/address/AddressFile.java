@@ -53,8 +53,7 @@ record AddressFile(long lamport, List<Claim> claims, SortedMap<String, IpAddress
     byte[] toBytes() {
         WireWriter out = new WireWriter().u64(lamport).u16(claims.size());
         for (Claim claim : claims) {
-            IpPrefix prefix = claim.prefix();
-            out.put(prefix.address().toBytes()).u8(prefix.length()).varint(claim.lamport());
+            out.put(claim.prefix()).varint(claim.lamport());
         }
         out.u16(allocations.size());
         allocations.forEach(

@@ -461,7 +461,7 @@ public final class AddressPlan {
 
     /// The first free address after the cursor; wraps around to the block's start.
     private @Nullable IpAddress free(IpPrefix block, Set<IpAddress> avoided) {
-        long size = 1L << (32 - block.length());
+        long size = block.size();
         long first = block.address().low();
         ContainerNetwork around = network.around(block.address());
         long start = cursor >= first && cursor < first + size ? cursor + 1 - first : 0;

@@ -153,7 +153,7 @@ public final class FreeSpace {
             if (first > at) {
                 gaps.add(new Gap(at, first - 1));
             }
-            at = Math.max(at, first + (1L << (32 - prefix.length())));
+            at = Math.max(at, first + prefix.size());
         }
         if (at <= end) {
             gaps.add(new Gap(at, end));

@@ -3,9 +3,11 @@ package warren.cluster.gossip;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +102,7 @@ final class AntiEntropy {
         for (int number : SyncTree.differing(tree.buckets(), theirs, random)) {
             WireWriter one = new WireWriter();
             GossipDatagram.write(one, tree.bucket(number));
-            if (body.length() + one.length() > GossipSender.room()) {
+            if (body.length() + one.length() > GossipSender.ROOM) {
                 sender.sendSync(from, GossipLayout.SYNC_ENTRIES, body, nowNanos);
                 sent++;
                 body = new WireWriter();
@@ -125,9 +127,7 @@ final class AntiEntropy {
         Differences found = new Differences();
         compare(from, buckets, found, nowNanos);
         List<byte[]> updates = new ArrayList<>(found.states);
-        for (NodeId id : found.nodes) {
-            addNode(id, updates);
-        }
+        updates.addAll(records(found.nodes));
         sender.sendUpdates(from, updates, nowNanos);
         want(from, found.wanted, nowNanos);
     }
@@ -161,11 +161,7 @@ final class AntiEntropy {
     }
 
     void onWant(MemberEntry from, List<NodeId> ids, long nowNanos) {
-        List<byte[]> updates = new ArrayList<>();
-        for (NodeId id : ids) {
-            addNode(id, updates);
-        }
-        sender.sendUpdates(from, updates, nowNanos);
+        sender.sendUpdates(from, records(ids), nowNanos);
     }
 
     /// Asks `from` for the records of nodes it mentioned.
@@ -174,12 +170,13 @@ final class AntiEntropy {
         sender.sendUpdates(from, GossipLayout.SYNC_WANT, wanted, nowNanos);
     }
 
-    /// Adds a node's state and record. The record may say that the node leaves.
-    private void addNode(NodeId id, List<byte[]> updates) {
-        MemberEntry entry = entry(id);
-        if (entry != null) {
-            updates.add(GossipUpdate.node(entry));
-        }
+    /// The state and record of each known node. A record may say that the node leaves.
+    private List<byte[]> records(Collection<NodeId> ids) {
+        return ids.stream()
+                .map(this::entry)
+                .filter(Objects::nonNull)
+                .map(GossipUpdate::node)
+                .toList();
     }
 
     /// The entry of any node in any state, this one included.

@@ -71,17 +71,6 @@ public final class Gossip {
     /// @param own our record, signed; publish newer ones with [#publish]
     /// @param secrets the epochs held, newest first; copied, not destroyed
     /// @param random for jitter and peer selection; need not be cryptographically strong
-    public Gossip(
-            ClusterId cluster,
-            Identity identity,
-            NodeRecord own,
-            List<ClusterSecret> secrets,
-            Outbox outbox,
-            RandomGenerator random,
-            long nowNanos) {
-        this(cluster, identity, own, secrets, outbox, random, nowNanos, new RecordJudge(cluster));
-    }
-
     /// @param verifier may be shared by simulated nodes
     public Gossip(
             ClusterId cluster,
@@ -140,11 +129,6 @@ public final class Gossip {
         if (!isEvicted(id) && (isMember(id) || parts.secrets.isNewest(tag))) {
             learn(List.of(joiner), nowNanos);
         }
-    }
-
-    /// Like [#restore(List, Map, long)], if it is unknown how long nodes have been absent.
-    public void restore(List<KnownNode> nodes, long nowNanos) {
-        restore(nodes, Map.of(), nowNanos);
     }
 
     /// Restores the member list from disk after a restart. Nodes that were dead, had left or were

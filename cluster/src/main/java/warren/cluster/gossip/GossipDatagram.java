@@ -124,13 +124,16 @@ sealed interface GossipDatagram {
                 switch (type) {
                     case GossipLayout.PING -> new Ping(GossipUpdate.read(in, from));
                     case GossipLayout.ACK -> new Ack(GossipUpdate.read(in, from));
-                    case GossipLayout.PING_REQUEST -> pingRequest(in, from);
+                    case GossipLayout.PING_REQUEST ->
+                            new PingRequest(in.id(), GossipUpdate.read(in, from));
                     case GossipLayout.GOSSIP -> new Updates(GossipUpdate.read(in, from));
-                    case GossipLayout.SYNC_ROOT -> syncRoot(in);
-                    case GossipLayout.SYNC_BUCKETS -> new SyncBuckets(buckets(in));
+                    case GossipLayout.SYNC_ROOT -> new SyncRoot(in.u64(), in.u64());
+                    case GossipLayout.SYNC_BUCKETS ->
+                            new SyncBuckets(buckets(in, GossipLayout.BUCKETS));
                     case GossipLayout.SYNC_ENTRIES -> new SyncEntries(entries(in));
                     case GossipLayout.SYNC_WANT -> new SyncWant(ids(in));
-                    case GossipLayout.NAME_BUCKETS -> new NameBuckets(buckets(in));
+                    case GossipLayout.NAME_BUCKETS ->
+                            new NameBuckets(buckets(in, GossipLayout.BUCKETS));
                     case GossipLayout.NAME_OFFERS -> new NameOffers(GossipUpdate.read(in, from));
                     case GossipLayout.NAME_WANT -> new NameWant(pages(in));
                     case GossipLayout.NAME_PUSH -> new NamePush(GossipUpdate.read(in, from));
@@ -158,25 +161,12 @@ sealed interface GossipDatagram {
         }
     }
 
-    private static GossipDatagram pingRequest(WireReader in, NodeId from) {
-        NodeId target = in.id();
-        return new PingRequest(target, GossipUpdate.read(in, from));
-    }
-
-    private static GossipDatagram syncRoot(WireReader in) {
-        return new SyncRoot(in.u64(), in.u64());
-    }
-
     private static List<PageId> pages(WireReader in) {
         List<PageId> pages = new ArrayList<>();
         while (in.remaining() > 0) {
             pages.add(new PageId(in.id(), in.u8()));
         }
         return pages;
-    }
-
-    private static int[] buckets(WireReader in) {
-        return buckets(in, GossipLayout.BUCKETS);
     }
 
     private static int[] buckets(WireReader in, int count) {

@@ -47,7 +47,6 @@ final class GossipLayout {
     /// 16 bits, the size of the header's field.
     static final int MAX_INCARNATION = 0xffff;
 
-    static final int ROOT_LENGTH = 8;
     static final int BUCKETS = 256;
     static final int NETWORK_BUCKETS = 16;
 

@@ -10,33 +10,17 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.WireWriter;
 
 /// Sends datagrams and fills the room left in them with rumours. Confined to the gossip loop.
-final class GossipSender {
-    private static final int ROOM =
+record GossipSender(
+        ClusterId cluster,
+        GossipSeal seal,
+        Roster roster,
+        Rumours rumours,
+        MemberEntry self,
+        Outbox outbox) {
+    static final int ROOM =
             Gossip.MAX_DATAGRAM - GossipLayout.HEADER_LENGTH - GossipLayout.MAC_LENGTH;
 
-    private final ClusterId cluster;
-    private final GossipSeal seal;
-    private final Roster roster;
-    private final Rumours rumours;
-    private final Outbox outbox;
-    private final MemberEntry self;
-
-    GossipSender(
-            ClusterId cluster,
-            GossipSeal seal,
-            Roster roster,
-            Rumours rumours,
-            MemberEntry self,
-            Outbox outbox) {
-        this.cluster = cluster;
-        this.seal = seal;
-        this.roster = roster;
-        this.rumours = rumours;
-        this.self = self;
-        this.outbox = outbox;
-    }
-
-    /// Sends a datagram with only this body, which is at most [#room()] long.
+    /// Sends a datagram with only this body, which is at most [#ROOM] long.
     void send(MemberEntry to, int type, int number, WireWriter body) {
         byte[] datagram = seal.seal(to, self, type, number, body);
         outbox.send(to.id, NodeAddress.of(cluster, to.id), datagram);
@@ -108,9 +92,5 @@ final class GossipSender {
             }
             send(to, type, 0, body);
         }
-    }
-
-    static int room() {
-        return ROOM;
     }
 }

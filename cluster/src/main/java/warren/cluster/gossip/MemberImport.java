@@ -81,8 +81,7 @@ final class MemberImport {
 
     /// A suspect with incarnation 0 has merely not been heard yet.
     private static boolean hasFailed(MemberEntry entry) {
-        return entry.state.hasDied()
-                || (entry.state == MemberState.SUSPECT && entry.incarnation > 0);
+        return entry.state.hasDied() || entry.hasGoneSilent();
     }
 
     private boolean isAliveHere(KnownNode node) {

@@ -12,7 +12,6 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
-import warren.cluster.node.RecordJudge.Offer;
 
 /// The states of all other members, and the only place that changes them. Claims about this node go
 /// to [OwnState]. Confined to the gossip loop.
@@ -140,7 +139,7 @@ final class MemberTable {
         if (entry == null && !(node.state().isListed() && watcher.admits(record.id()))) {
             return;
         }
-        boolean taken = verify(entry, record) == Offer.TAKEN;
+        boolean taken = isAcceptable(entry, record);
         if (entry == null) {
             if (taken && !record.content().leaving() && makeRoom()) {
                 add(node, by, origin, nowNanos);
@@ -376,20 +375,14 @@ final class MemberTable {
         }
     }
 
-    private Offer verify(@Nullable MemberEntry entry, NodeRecord record) {
-        if (entry != null) {
-            NodeRecord held = entry.record;
-            if (record.equals(held)) {
-                return Offer.SAME;
-            }
-            if (!held.identity().equals(record.identity())) {
-                return Offer.ADDRESS_TAKEN;
-            }
-            if (!record.replaces(held)) {
-                return Offer.OLDER;
-            }
-        }
-        return verifier.isGenuine(record) ? Offer.TAKEN : Offer.BAD_SIGNATURE;
+    /// Whether the record is genuine, and either the first of its node or newer than the one held.
+    /// Refuses another identity with the same node id, and with it the same node address.
+    private boolean isAcceptable(@Nullable MemberEntry entry, NodeRecord record) {
+        boolean isNew =
+                entry == null
+                        || (entry.record.identity().equals(record.identity())
+                                && record.replaces(entry.record));
+        return isNew && verifier.isGenuine(record);
     }
 
     /// If the table is full, drops a departed node. So nodes that a hostile member forged, which

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// The peers that a node probes and gossips with: a few neighbours at growing distances on the
 /// circle of all ids. The choice is mutual if two nodes agree on who is present. It rarely changes,
@@ -16,20 +16,15 @@ final class Ring {
     /// The offsets from a node to its ring peers, on a circle of `n` nodes sorted by id. A peer `d`
     /// places behind has the offset `n - d`. The offsets are distinct and never 0.
     static List<Integer> offsets(int n) {
-        List<Integer> offsets = new ArrayList<>();
         if (n - 1 <= GossipLayout.RING_PEERS) {
-            for (int i = 1; i < n; i++) {
-                offsets.add(i);
-            }
-            return offsets;
+            return IntStream.range(1, n).boxed().toList();
         }
         Set<Integer> positions = new LinkedHashSet<>();
         for (int distance : distances(n)) {
             positions.add(distance);
             positions.add(n - distance);
         }
-        offsets.addAll(positions);
-        return offsets;
+        return List.copyOf(positions);
     }
 
     /// The parent of `position` in the broadcast tree whose root is position 0: its peer nearest to

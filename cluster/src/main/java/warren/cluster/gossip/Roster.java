@@ -175,12 +175,7 @@ final class Roster {
                 return entry;
             }
         }
-        List<MemberEntry> matching = new ArrayList<>();
-        for (MemberEntry entry : entries) {
-            if (entry.state == state) {
-                matching.add(entry);
-            }
-        }
+        List<MemberEntry> matching = entries.stream().filter(it -> it.state == state).toList();
         return matching.get(random.nextInt(matching.size()));
     }
 

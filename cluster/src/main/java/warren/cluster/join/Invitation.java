@@ -49,16 +49,6 @@ public final class Invitation {
             InvitationId id,
             byte[] key,
             List<HostPort> seeds,
-            @Nullable WebSocketUrl entryPoint) {
-        this(cluster, issuer, id, key, seeds, entryPoint, false);
-    }
-
-    private Invitation(
-            ClusterId cluster,
-            IdentityKey issuer,
-            InvitationId id,
-            byte[] key,
-            List<HostPort> seeds,
             @Nullable WebSocketUrl entryPoint,
             boolean dialed) {
         if (seeds.isEmpty() || seeds.size() > JoinToken.MAX_SEEDS) {
@@ -77,12 +67,12 @@ public final class Invitation {
     /// @param seeds the issuer's join addresses
     public static Invitation issue(
             ClusterId cluster, Identity issuer, InvitationId id, List<HostPort> seeds) {
-        return new Invitation(cluster, issuer.key(), id, deriveKey(issuer, id), seeds, null);
+        return new Invitation(cluster, issuer.key(), id, deriveKey(issuer, id), seeds, null, false);
     }
 
     /// @param url the issuer's WebSocket URL; null if the issuer is not an entry point
     public Invitation withEntryPoint(@Nullable WebSocketUrl url) {
-        return new Invitation(cluster, issuer, id, key, seeds, url);
+        return new Invitation(cluster, issuer, id, key, seeds, url, false);
     }
 
     /// The same invitation for a holder that waits until the issuer connects to it.

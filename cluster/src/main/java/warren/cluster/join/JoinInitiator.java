@@ -67,16 +67,6 @@ public final class JoinInitiator implements AutoCloseable {
     /// @param secret not destroyed here
     /// @param record our record, signed for `cluster`
     /// @param random a cryptographically strong generator
-    public JoinInitiator(
-            String host,
-            ClusterId cluster,
-            ClusterSecret secret,
-            Identity identity,
-            NodeRecord record,
-            RandomGenerator random) {
-        this(host, cluster, secret, identity, record, random, _ -> null);
-    }
-
     /// @param objection asked before this node reveals its identity
     public JoinInitiator(
             String host,

@@ -54,11 +54,6 @@ public final class JoinLimiter {
 
     public JoinLimiter() {}
 
-    /// The prefix that counts as one source.
-    public static IpPrefix source(IpAddress address) {
-        return PendingConnections.source(address);
-    }
-
     /// Whether to answer an authenticated HELLO from `address`; takes a token from the source's
     /// bucket. HELLOs with an old secret have a separate bucket, so that the holder of an old join
     /// token cannot lock out joining nodes with the same source address.
@@ -66,7 +61,7 @@ public final class JoinLimiter {
     /// @param newest whether the HELLO proves the newest secret
     public boolean hear(IpAddress address, boolean newest, long nowNanos) {
         synchronized (lock) {
-            Source source = new Source(source(address), newest);
+            Source source = new Source(PendingConnections.source(address), newest);
             return sources.computeIfAbsent(
                             source, _ -> new TokenBucket(SOURCE_BURST, SOURCE_INTERVAL_NANOS))
                     .take(nowNanos);
@@ -83,13 +78,15 @@ public final class JoinLimiter {
 
     /// Returns the token that a granted redemption has cost, once for each holder.
     public void redeemed(IpAddress address, NodeId holder) {
-        refund(new Refund(holder, true), List.of(new Source(source(address), false)));
+        refund(
+                new Refund(holder, true),
+                List.of(new Source(PendingConnections.source(address), false)));
     }
 
     /// Returns the tokens that an admission and a [ClusterLookup] before it have cost, once for
     /// each node. A lookup alone earns no refund, because a replay can complete it.
     public void admitted(IpAddress address, NodeId node) {
-        IpPrefix prefix = source(address);
+        IpPrefix prefix = PendingConnections.source(address);
         refund(
                 new Refund(node, false),
                 List.of(new Source(prefix, true), new Source(prefix, false)));

@@ -95,8 +95,7 @@ public sealed interface JoinMessage {
 
     /// The overlay network in the payload of the handshake's answer.
     static byte[] network(OverlayNetwork network) {
-        IpPrefix prefix = network.prefix();
-        return new WireWriter().put(prefix.address().toBytes()).u8(prefix.length()).toBytes();
+        return new WireWriter().put(network.prefix()).toBytes();
     }
 
     /// Null if this version does not allow such a network.
@@ -125,13 +124,12 @@ public sealed interface JoinMessage {
     /// @param epochs newest first
     static byte[] welcome(
             NodeRecord record, byte[] proof, ClusterDescriptor cluster, List<Epoch> epochs) {
-        IpPrefix network = cluster.network().prefix();
+
         byte[] descriptor =
                 new WireWriter()
                         .put(cluster.id().toBytes())
                         .u32(cluster.epoch())
-                        .put(network.address().toBytes())
-                        .u8(network.length())
+                        .put(cluster.network().prefix())
                         .toBytes();
         WireWriter out =
                 new WireWriter()
@@ -355,18 +353,10 @@ public sealed interface JoinMessage {
         private static @Nullable ClusterDescriptor descriptor(WireReader in) {
             byte[] id = in.take(ClusterId.LENGTH);
             int epoch = in.u32();
-            byte[] address = in.take(4);
-            int length = in.u8();
-            if (in.failed() || length > 32) {
-                return null;
-            }
-            try {
-                OverlayNetwork network =
-                        new OverlayNetwork(new IpPrefix(IpAddress.of(address), length));
-                return new ClusterDescriptor(ClusterId.of(id), "", network, epoch);
-            } catch (IllegalArgumentException _) { // a network that this version does not allow
-                return null;
-            }
+            OverlayNetwork network = parseNetwork(in.take(JoinLayout.NETWORK_LENGTH));
+            return network == null
+                    ? null
+                    : new ClusterDescriptor(ClusterId.of(id), "", network, epoch);
         }
     }
 }

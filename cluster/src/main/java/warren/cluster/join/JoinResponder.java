@@ -423,17 +423,13 @@ public final class JoinResponder implements AutoCloseable {
         throw new IllegalStateException("this node is missing from the known nodes");
     }
 
-    private void send(byte[] message, List<JoinAction> steps) {
-        steps.add(new JoinAction.Send(channel.seal(message)));
-    }
-
     private void refuse(JoinFailure reason, List<JoinAction> steps) {
         steps.add(new JoinAction.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_REFUSED, EMPTY)));
         fail(reason, steps);
     }
 
     private void deny(Denial denial, long argument, List<JoinAction> steps) {
-        send(JoinMessage.denied(denial, argument), steps);
+        steps.add(new JoinAction.Send(channel.seal(JoinMessage.denied(denial, argument))));
         fail(denial.failure(), steps);
     }
 

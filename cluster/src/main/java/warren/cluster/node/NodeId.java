@@ -24,11 +24,7 @@ public record NodeId(int high, long low) implements Comparable<NodeId> {
         if (bytes.length != LENGTH) {
             throw new IllegalArgumentException("a node id has 10 bytes, not " + bytes.length);
         }
-        long low = 0;
-        for (int i = 2; i < LENGTH; i++) {
-            low = (low << 8) | (bytes[i] & 0xff);
-        }
-        return new NodeId(((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff), low);
+        return new WireReader(bytes).id();
     }
 
     /// The node that has this address; ignores the first 48 bits.
@@ -49,13 +45,7 @@ public record NodeId(int high, long low) implements Comparable<NodeId> {
 
     /// Ten bytes, most significant first; a new array.
     public byte[] toBytes() {
-        byte[] bytes = new byte[LENGTH];
-        bytes[0] = (byte) (high >>> 8);
-        bytes[1] = (byte) high;
-        for (int i = 2; i < LENGTH; i++) {
-            bytes[i] = (byte) (low >>> (8 * (LENGTH - 1 - i)));
-        }
-        return bytes;
+        return new WireWriter(LENGTH).put(this).toBytes();
     }
 
     // Replaces the generated `equals` for speed: every update in every datagram looks up an id.

@@ -141,8 +141,7 @@ public final class NodeRecord implements ParsedRecord {
                             + " names among the endpoints that are too long");
         }
         byte[] signature = identity.sign(signed(cluster, body));
-        byte[] bytes = Arrays.copyOf(body, body.length + signature.length);
-        System.arraycopy(signature, 0, bytes, body.length, signature.length);
+        byte[] bytes = new WireWriter().put(body).put(signature).toBytes();
         return new NodeRecord(
                 bytes,
                 identity.key(),

@@ -103,12 +103,12 @@ public final class NodeRecordCodec {
         }
         if (!content.trusted().isEmpty()) {
             WireWriter trusted = new WireWriter();
-            content.trusted().forEach(each -> prefix(trusted, each));
+            content.trusted().forEach(trusted::put);
             out.field(TRUSTED, trusted.toBytes());
         }
         if (!content.relays().isEmpty()) {
             WireWriter relays = new WireWriter();
-            content.relays().forEach(each -> relays.put(each.toBytes()));
+            content.relays().forEach(relays::put);
             out.field(RELAYS, relays.toBytes());
         }
         return out.toBytes();
@@ -190,14 +190,10 @@ public final class NodeRecordCodec {
         WireWriter out = new WireWriter();
         for (Claim claim : claims) {
             if (claim.asked() == tentative) {
-                prefix(out, claim.prefix()).varint(claim.lamport());
+                out.put(claim.prefix()).varint(claim.lamport());
             }
         }
         return out.toBytes();
-    }
-
-    private static WireWriter prefix(WireWriter out, IpPrefix prefix) {
-        return out.put(prefix.address().toBytes()).u8(prefix.length());
     }
 
     /// The fields read so far.
@@ -233,7 +229,7 @@ public final class NodeRecordCodec {
                 case TRUSTED -> readTrusted(in);
                 case RELAYS -> {
                     while (in.remaining() > 0 && relays.size() < NodeContent.MAX_RELAYS) {
-                        relays.add(new NodeId(in.u16(), in.u64()));
+                        relays.add(in.id());
                     }
                 }
                 case CAPABILITIES -> capabilities = Capability.decode(in.take(in.remaining()));

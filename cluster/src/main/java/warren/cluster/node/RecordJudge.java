@@ -11,19 +11,6 @@ public class RecordJudge {
     /// 8 MiB of records.
     public static final int MAX_RECORDS = 8192;
 
-    public enum Offer {
-        /// The record is verified, and is either newer than the stored record or the first of
-        /// its node.
-        TAKEN,
-        /// Identical to the stored record.
-        SAME,
-        /// Older than the stored record.
-        OLDER,
-        BAD_SIGNATURE,
-        /// Another identity has this node id, and with it the node address.
-        ADDRESS_TAKEN
-    }
-
     private final ClusterId cluster;
 
     public RecordJudge(ClusterId cluster) {

@@ -2,6 +2,7 @@
 package warren.cluster.node;
 
 import java.util.Arrays;
+import warren.net.IpPrefix;
 
 /// Builds the module's binary forms, with big-endian numbers. Grows as needed. Call [#wipe()] after
 /// writing secrets.
@@ -63,10 +64,7 @@ public final class WireWriter {
     }
 
     public WireWriter put(byte[] value) {
-        room(value.length);
-        System.arraycopy(value, 0, bytes, length, value.length);
-        length += value.length;
-        return this;
+        return put(value, 0, value.length);
     }
 
     /// Writes `count` bytes of `value` from `from` on.
@@ -84,6 +82,11 @@ public final class WireWriter {
 
     public WireWriter put(NodeId id) {
         return u16(id.high()).u64(id.low());
+    }
+
+    /// Writes the address, and then the length in one byte.
+    public WireWriter put(IpPrefix prefix) {
+        return put(prefix.address().toBytes()).u8(prefix.length());
     }
 
     /// Writes a field: tag, length of 16 bits, value.

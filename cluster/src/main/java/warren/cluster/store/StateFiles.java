@@ -120,9 +120,7 @@ public final class StateFiles {
     public static byte[] records(ClusterDescriptor cluster, List<KnownNode> nodes) {
         byte[] name = cluster.name().getBytes(UTF_8);
         WireWriter out = new WireWriter();
-        out.put(cluster.id().toBytes()).u32(cluster.epoch());
-        IpPrefix network = cluster.network().prefix();
-        out.put(network.address().toBytes()).u8(network.length());
+        out.put(cluster.id().toBytes()).u32(cluster.epoch()).put(cluster.network().prefix());
         out.u16(name.length).put(name).u32(nodes.size());
         for (KnownNode node : nodes) {
             byte[] bytes = node.record().toBytes();

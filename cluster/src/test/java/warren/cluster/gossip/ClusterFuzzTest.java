@@ -24,6 +24,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.NodeRecordCodec;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.cluster.secret.ClusterSecret;
@@ -119,7 +120,8 @@ final class ClusterFuzzTest {
                             }
                         },
                         new Random(1),
-                        0);
+                        0,
+                        new RecordJudge(Nodes.CLUSTER));
         gossip.learn(List.of(new KnownNode(THEIRS, MemberState.ALIVE, 1)), 0);
         MemberEntry member = new MemberEntry(OWN, MemberState.ALIVE, 1, 0);
         MemberEntry other = new MemberEntry(THEIRS, MemberState.ALIVE, 1, 0);
@@ -142,7 +144,13 @@ final class ClusterFuzzTest {
         NodeRecord record = Nodes.record(OTHER, "other", 1);
         try (JoinInitiator initiator =
                 new JoinInitiator(
-                        "h", Nodes.CLUSTER, SECRETS.getFirst(), OTHER, record, new Random(1))) {
+                        "h",
+                        Nodes.CLUSTER,
+                        SECRETS.getFirst(),
+                        OTHER,
+                        record,
+                        new Random(1),
+                        _ -> null)) {
             initiator.start();
             initiator.onBytes(bytes);
             initiator.onEnd();

@@ -168,7 +168,7 @@ final class CodecTest {
                         .withEndpoints(endpoints);
         NodeRecord record = NodeRecord.sign(content, identity, Nodes.CLUSTER);
         byte[] update = GossipUpdate.node(record, MemberState.ALIVE, 1);
-        assertTrue(update.length <= GossipSender.room());
+        assertTrue(update.length <= GossipSender.ROOM);
         NodeContent longer =
                 content.withEndpoints(
                         List.of(

@@ -56,7 +56,7 @@ final class DepartedMembersTest {
         cluster.verifies(false);
         cluster.form(2);
         for (MemoryNode node : cluster.nodes()) {
-            node.gossip().restore(others, cluster.now());
+            node.gossip().restore(others, Map.of(), cluster.now());
             node.settle();
         }
         cluster.run(30 * SECOND);
@@ -85,7 +85,7 @@ final class DepartedMembersTest {
     void rumoursReachALivePeerWhileUnheardMembersFillTheRing() {
         twoNodesAmong(List.of());
         List<KnownNode> vanished = members(400, MemberState.ALIVE);
-        cluster.nodes().forEach(node -> node.gossip().restore(vanished, cluster.now()));
+        cluster.nodes().forEach(node -> node.gossip().restore(vanished, Map.of(), cluster.now()));
         MemoryNode node = cluster.nodes().getFirst();
 
         node.claim(new Claim(IpPrefix.parse("10.100.7.0/26"), 1));

@@ -19,6 +19,7 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
+import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.cluster.secret.ClusterSecret;
@@ -36,7 +37,15 @@ final class GossipTest {
     private final IpAddress peerAddress = NodeAddress.of(Nodes.CLUSTER, peer.id());
     private final Recorder recorder = new Recorder();
     private final Gossip gossip =
-            new Gossip(Nodes.CLUSTER, self, own, secrets, recorder, new Random(1), 0);
+            new Gossip(
+                    Nodes.CLUSTER,
+                    self,
+                    own,
+                    secrets,
+                    recorder,
+                    new Random(1),
+                    0,
+                    new RecordJudge(Nodes.CLUSTER));
     private final MemberEntry target = new MemberEntry(own, MemberState.ALIVE, 1, 0);
 
     GossipTest() {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.join.JoinAction;
@@ -190,7 +191,7 @@ public final class MemoryNode {
                         cluster.seal(identity));
         gossip.resume(epochs, evictions);
         updateViews(true);
-        gossip.restore(disk, cluster.now());
+        gossip.restore(disk, Map.of(), cluster.now());
         gossip.restoreNames(savedNames);
         settle();
     }
@@ -312,7 +313,8 @@ public final class MemoryNode {
                         secret,
                         identity,
                         gossip().own(),
-                        cluster.random());
+                        cluster.random(),
+                        _ -> null);
         JoinResponder responder =
                 new JoinResponder(
                         Nodes.CLUSTER,

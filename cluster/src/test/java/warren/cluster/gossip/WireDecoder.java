@@ -95,7 +95,13 @@ final class WireDecoder {
     /// replayed.
     static JoinInitiator initiator() {
         return new JoinInitiator(
-                "seed", Nodes.CLUSTER, SECRET, SENDER, entry(SENDER).record, new Random(1));
+                "seed",
+                Nodes.CLUSTER,
+                SECRET,
+                SENDER,
+                entry(SENDER).record,
+                new Random(1),
+                _ -> null);
     }
 
     static JoinResponder responder() {

@@ -76,7 +76,8 @@ final class JoinTest {
     void connectionToSelfIsClosed() {
         epochs = List.of(new Epoch(Nodes.secret(2), null), new Epoch(SECRET, null));
         NodeRecord own = known.getFirst().record();
-        JoinInitiator self = new JoinInitiator(HOST, Nodes.CLUSTER, SECRET, member, own, random);
+        JoinInitiator self =
+                new JoinInitiator(HOST, Nodes.CLUSTER, SECRET, member, own, random, _ -> null);
         assertEquals(JoinFailure.CLOSED, failure(run(self, responder())));
     }
 
@@ -123,7 +124,8 @@ final class JoinTest {
     void theRightSecretOfAnotherClusterIsRefused() {
         ClusterId other = new ClusterId(5);
         NodeRecord record = NodeRecord.sign(Nodes.content("new", 1), joiner, other);
-        JoinInitiator initiator = new JoinInitiator(HOST, other, SECRET, joiner, record, random);
+        JoinInitiator initiator =
+                new JoinInitiator(HOST, other, SECRET, joiner, record, random, _ -> null);
         assertEquals(JoinFailure.WRONG_SECRET, failure(run(initiator, responder())));
     }
 
@@ -296,7 +298,7 @@ final class JoinTest {
     void stolenRecordFailsTheProof() {
         NodeRecord stolen = Nodes.record(Nodes.identity(5), "victim", 8);
         JoinInitiator thief =
-                new JoinInitiator(HOST, Nodes.CLUSTER, SECRET, joiner, stolen, random);
+                new JoinInitiator(HOST, Nodes.CLUSTER, SECRET, joiner, stolen, random, _ -> null);
         assertEquals(JoinFailure.BAD_PROOF, failure(run(thief, responder())));
         assertTrue(installed.isEmpty());
     }
@@ -372,7 +374,7 @@ final class JoinTest {
 
     private JoinInitiator initiator(ClusterSecret secret) {
         NodeRecord record = Nodes.record(joiner, "new", 1);
-        return new JoinInitiator(HOST, Nodes.CLUSTER, secret, joiner, record, random);
+        return new JoinInitiator(HOST, Nodes.CLUSTER, secret, joiner, record, random, _ -> null);
     }
 
     private JoinResponder responder() {

@@ -65,7 +65,8 @@ final class RedemptionTest {
                         INVITATION.id(),
                         INVITATION.key(),
                         INVITATION.seeds(),
-                        null);
+                        null,
+                        false);
         assertEquals(
                 new RedemptionInitiator.Failed("it failed to prove that it issued the invitation"),
                 issuer.run(invitation, it -> it));
@@ -89,7 +90,8 @@ final class RedemptionTest {
                         new InvitationId(1),
                         INVITATION.key(),
                         INVITATION.seeds(),
-                        null);
+                        null,
+                        false);
         assertInstanceOf(RedemptionInitiator.Failed.class, issuer.run(other, it -> it));
         assertEquals(List.of(), issuer.redeemed);
     }

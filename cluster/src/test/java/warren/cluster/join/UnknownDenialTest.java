@@ -26,7 +26,8 @@ final class UnknownDenialTest {
                                 secret,
                                 identity,
                                 Nodes.record(identity, "a", 1),
-                                new Random(1));
+                                new Random(1),
+                                _ -> null);
                 JoinHandshake handshake = new JoinHandshake(JoinChannel.prologue(Nodes.CLUSTER));
                 JoinChannel channel = new JoinChannel()) {
             byte[] hello = ((JoinAction.Send) initiator.start().getFirst()).bytes();

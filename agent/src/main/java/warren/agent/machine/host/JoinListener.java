@@ -173,7 +173,8 @@ final class JoinListener implements JoinPort {
     /// Subjects a new connection to the limits, and returns its deadline.
     private long track(Socket socket) {
         Socket oldest =
-                pending.add(socket, JoinLimiter.source(IpAddress.of(socket.getInetAddress())));
+                pending.add(
+                        socket, PendingConnections.source(IpAddress.of(socket.getInetAddress())));
         if (oldest != null) {
             close(oldest);
         }

@@ -4,10 +4,10 @@ package warren.agent.machine.host;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import warren.cluster.join.JoinLimiter;
 import warren.cluster.node.BoundedMap;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+import warren.net.limit.PendingConnections;
 import warren.net.limit.TokenBucket;
 
 /// Limits the log lines about failed joins, because unauthenticated clients can cause any number of
@@ -31,7 +31,7 @@ final class JoinLogLimiter {
     synchronized boolean allows(IpAddress source, @Nullable String reason, long nowNanos) {
         TokenBucket repeat =
                 repeats.computeIfAbsent(
-                        new Failure(JoinLimiter.source(source), reason),
+                        new Failure(PendingConnections.source(source), reason),
                         _ -> new TokenBucket(REPEAT_BURST, REPEAT_INTERVAL_NANOS));
         return repeat.take(nowNanos) && total.take(nowNanos);
     }

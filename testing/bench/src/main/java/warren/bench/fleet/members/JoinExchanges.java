@@ -133,7 +133,8 @@ final class JoinExchanges {
                         secret,
                         member.identity,
                         member.gossip().own(),
-                        fleet.random);
+                        fleet.random,
+                        _ -> null);
         Endpoint at = Endpoint.of(to, target.content().joinPort());
         Thread.startVirtualThread(() -> initiate(member, initiator, from, at));
     }
