@@ -3,16 +3,7 @@ package warren.paths;
 
 /// Chooses the [NewSession] for each switch of one peer's endpoint. WireGuard repeats a lost
 /// handshake only after 5 s, so a switch restarts a handshake that would otherwise delay it.
-final class SessionPolicy {
-    private final PeerActivity activity;
-    private final FailedEndpoints failed;
-    private final Fallbacks fallbacks;
-
-    SessionPolicy(PeerActivity activity, FailedEndpoints failed, Fallbacks fallbacks) {
-        this.activity = activity;
-        this.failed = failed;
-        this.fallbacks = fallbacks;
-    }
+record SessionPolicy(PeerActivity activity, FailedEndpoints failed, Fallbacks fallbacks) {
 
     /// For an endpoint that has answered a probe, and replaces one that is of no use.
     NewSession forReplacement(PathTime now) {

@@ -5,11 +5,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import warren.tunnel.confine.Confinement;
-import warren.tunnel.files.ServiceFiles;
 
 /// The life cycle of a process that the agent starts, and that holds a lock while it runs. Started
 /// as a [DetachedProcess] it leaves the session and reports. `LOG_LEVEL` is as for
@@ -61,10 +59,5 @@ public final class ServiceProcess {
                     .println(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         }
         return WireguardProcess.FAILED;
-    }
-
-    /// Whether another process holds a lock on the file.
-    public static boolean isLocked(Path file) throws IOException {
-        return ServiceFiles.isLocked(file);
     }
 }

@@ -68,8 +68,7 @@ final class LoopbackPort implements Closeable {
     static LoopbackPort open(int number) throws IOException {
         UdpPort port = UdpPort.openLoopback(number);
         var _ = port.receiveOffload(); // without it everything is only slower
-        var _ = port.v4().receiveBuffer(BUFFER_BYTES);
-        var _ = port.v4().sendBuffer(BUFFER_BYTES);
+        port.requestBuffers(BUFFER_BYTES);
         return new LoopbackPort(port);
     }
 

@@ -13,6 +13,7 @@ import warren.linux.udp.UdpPort;
 import warren.net.port.Loopback;
 import warren.tunnel.ServiceProcess;
 import warren.tunnel.Standby;
+import warren.tunnel.files.ServiceFiles;
 import warren.tunnel.files.SettingsWatch;
 
 /// The [ServiceProcess] behind `warren websocket`: follows its [ProcessSettings] until they are
@@ -50,7 +51,7 @@ public final class WebSocketProcess {
 
     private static boolean isFree(Path directory) {
         try (UdpPort _ = UdpPort.openLoopback(Loopback.PORT)) {
-            return !ServiceProcess.isLocked(directory.resolve(LOCK));
+            return !ServiceFiles.isLocked(directory.resolve(LOCK));
         } catch (IOException _) {
             return false;
         }

@@ -100,6 +100,15 @@ public final class UdpPort implements AutoCloseable {
         return Optional.ofNullable(v6);
     }
 
+    /// Requests receive and send buffers of this size for both sockets; see
+    /// [UdpSocket#receiveBuffer].
+    public void requestBuffers(int bytes) throws ErrnoException {
+        for (UdpSocket socket : v6 == null ? List.of(v4) : List.of(v4, v6)) {
+            socket.receiveBuffer(bytes);
+            socket.sendBuffer(bytes);
+        }
+    }
+
     /// Calls [UdpSocket#mark] on both sockets.
     public void mark(int mark) throws ErrnoException {
         v4.mark(mark);

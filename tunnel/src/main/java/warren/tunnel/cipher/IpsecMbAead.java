@@ -9,12 +9,7 @@ import warren.wireguard.PacketBatch;
 
 /// Transport encryption by libIPSec_MB, a whole batch in one call, in place and without garbage.
 /// Thread-safe; each key is confined to its user.
-final class IpsecMbAead implements Aead {
-    private final IpsecMb library;
-
-    IpsecMbAead(IpsecMb library) {
-        this.library = library;
-    }
+record IpsecMbAead(IpsecMb library) implements Aead {
 
     @Override
     public String name() {

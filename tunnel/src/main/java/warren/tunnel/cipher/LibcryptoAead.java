@@ -8,12 +8,7 @@ import warren.wireguard.PacketBatch;
 
 /// Transport encryption by OpenSSL's libcrypto, in place and without garbage. Thread-safe; each
 /// key is confined to its user.
-final class LibcryptoAead implements Aead {
-    private final Libcrypto libcrypto;
-
-    LibcryptoAead(Libcrypto libcrypto) {
-        this.libcrypto = libcrypto;
-    }
+record LibcryptoAead(Libcrypto libcrypto) implements Aead {
 
     @Override
     public String name() {

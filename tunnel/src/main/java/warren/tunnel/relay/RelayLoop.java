@@ -49,15 +49,7 @@ final class RelayLoop {
         toV4 = new SendBatch(arena, capacity);
         toV6 = new SendBatch(arena, capacity);
         var _ = port.receiveOffload(); // without it everything is only slower
-        enlarge(v4);
-        if (v6 != null) {
-            enlarge(v6);
-        }
-    }
-
-    private static void enlarge(UdpSocket socket) throws ErrnoException {
-        socket.receiveBuffer(BUFFER_BYTES);
-        socket.sendBuffer(BUFFER_BYTES);
+        port.requestBuffers(BUFFER_BYTES);
     }
 
     /// Forwards until the file of the members is gone.

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -130,6 +131,17 @@ final class UapiInput implements AutoCloseable {
     String value() {
         int from = equalsSign() + 1;
         return new String(line, from, length - from, StandardCharsets.ISO_8859_1);
+    }
+
+    /// Passes [#key32()] to a constructor that copies it, and then wipes it; null if it is invalid.
+    <T> @Nullable T key32(Function<byte[], T> constructor) {
+        byte[] bytes = key32();
+        if (bytes == null) {
+            return null;
+        }
+        T result = constructor.apply(bytes);
+        Arrays.fill(bytes, (byte) 0);
+        return result;
     }
 
     /// The value as 32 bytes of hexadecimal, which the caller wipes; null if it is anything else.

@@ -4,7 +4,6 @@ package warren.tunnel.uapi;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -116,13 +115,11 @@ final class UapiPeerReader {
     }
 
     private boolean presharedKey(UapiInput in) {
-        byte[] bytes = in.key32();
-        if (bytes != null) {
-            presharedKey = new PresharedKey(bytes);
-            Arrays.fill(bytes, (byte) 0);
+        presharedKey = in.key32(PresharedKey::new);
+        if (presharedKey != null) {
             skipUnchanged(in);
         }
-        return bytes != null;
+        return presharedKey != null;
     }
 
     private boolean allowedIp(UapiInput in) {

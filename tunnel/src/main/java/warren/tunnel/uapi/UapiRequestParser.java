@@ -4,7 +4,6 @@ package warren.tunnel.uapi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
@@ -135,7 +134,8 @@ final class UapiRequestParser implements AutoCloseable {
 
     private @Nullable UapiLine deviceLine(UapiKey key) {
         return switch (key) {
-            case PRIVATE_KEY -> privateKey();
+            case PRIVATE_KEY ->
+                    input.key32(bytes -> new UapiLine.SetPrivateKey(new PrivateKey(bytes)));
             case LISTEN_PORT -> {
                 long port = UapiValue.number(input.value(), 0xffff);
                 yield port < 0 ? null : new UapiLine.SetListenPort((int) port);
@@ -168,7 +168,8 @@ final class UapiRequestParser implements AutoCloseable {
         return switch (key) {
             case REMOVE -> flag("true", UapiLine.Flag.REMOVE);
             case UPDATE_ONLY -> flag("true", UapiLine.Flag.UPDATE_ONLY);
-            case PRESHARED_KEY -> presharedKey();
+            case PRESHARED_KEY ->
+                    input.key32(bytes -> new UapiLine.SetPresharedKey(new PresharedKey(bytes)));
             case ENDPOINT -> {
                 Endpoint endpoint = UapiValue.endpoint(input.value());
                 yield endpoint == null ? null : new UapiLine.SetEndpoint(endpoint);
@@ -202,26 +203,6 @@ final class UapiRequestParser implements AutoCloseable {
         }
         peerSelected = true;
         return new UapiLine.SelectPeer(new PublicKey(key));
-    }
-
-    private @Nullable UapiLine privateKey() {
-        byte[] key = input.key32();
-        if (key == null) {
-            return null;
-        }
-        UapiLine line = new UapiLine.SetPrivateKey(new PrivateKey(key));
-        Arrays.fill(key, (byte) 0);
-        return line;
-    }
-
-    private @Nullable UapiLine presharedKey() {
-        byte[] key = input.key32();
-        if (key == null) {
-            return null;
-        }
-        UapiLine line = new UapiLine.SetPresharedKey(new PresharedKey(key));
-        Arrays.fill(key, (byte) 0);
-        return line;
     }
 
     private @Nullable UapiLine flag(String only, UapiLine.Flag flag) {

@@ -12,14 +12,7 @@ import warren.net.KeyChange;
 /// One connection to the UAPI socket: reads a request and answers it, until the client disconnects.
 /// A response is complete before its first byte is sent, so a client that does not read blocks only
 /// its own thread. Confined to that thread.
-final class UapiSession {
-    private final ByteChannel channel;
-    private final UapiTarget target;
-
-    UapiSession(ByteChannel channel, UapiTarget target) {
-        this.channel = channel;
-        this.target = target;
-    }
+record UapiSession(ByteChannel channel, UapiTarget target) {
 
     void run() throws IOException {
         try (UapiRequestParser parser = new UapiRequestParser(Channels.newInputStream(channel))) {

@@ -4,7 +4,6 @@ package warren.tunnel.uapi;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.net.InterfaceState;
@@ -146,12 +145,8 @@ final class UapiStateCodec {
 
         private boolean deviceLine(UapiKey key, UapiInput in) {
             if (key == UapiKey.PRIVATE_KEY) {
-                byte[] bytes = in.key32();
-                if (bytes != null) {
-                    privateKey = new PrivateKey(bytes);
-                    Arrays.fill(bytes, (byte) 0);
-                }
-                return bytes != null;
+                privateKey = in.key32(PrivateKey::new);
+                return privateKey != null;
             }
             if (key == UapiKey.LISTEN_PORT) {
                 listenPort = (int) UapiValue.number(in.value(), 0xffff);

@@ -61,7 +61,7 @@ final class ListenPort {
                 if (mark != boundMark) { // setting a mark needs CAP_NET_ADMIN, even if it is 0
                     port.mark(mark);
                 }
-                grow(port);
+                port.requestBuffers(SOCKET_BUFFER_BYTES);
             }
             boundMark = mark;
         } catch (ErrnoException e) {
@@ -113,15 +113,6 @@ final class ListenPort {
     void release() {
         bound.forEach(UdpPort::close);
         bound = List.of();
-    }
-
-    private static void grow(UdpPort opened) throws ErrnoException {
-        var _ = opened.v4().receiveBuffer(SOCKET_BUFFER_BYTES);
-        var _ = opened.v4().sendBuffer(SOCKET_BUFFER_BYTES);
-        if (opened.v6().isPresent()) {
-            var _ = opened.v6().get().receiveBuffer(SOCKET_BUFFER_BYTES);
-            var _ = opened.v6().get().sendBuffer(SOCKET_BUFFER_BYTES);
-        }
     }
 
     /// The bound port number; 0 if none is bound.

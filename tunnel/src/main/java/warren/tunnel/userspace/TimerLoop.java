@@ -8,18 +8,8 @@ import java.util.function.LongSupplier;
 /// Runs the device's timers: handshakes, retries, keepalives and expiry. Wakes at the next
 /// deadline, and every second for deadlines that the packet loops have set since, and for a change
 /// of the interface that the kernel did not report. One platform thread.
-final class TimerLoop {
+record TimerLoop(InterfaceControl control, Shutdown shutdown, LongSupplier nanoClock) {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private final InterfaceControl control;
-    private final Shutdown shutdown;
-    private final LongSupplier nanoClock;
-
-    TimerLoop(InterfaceControl control, Shutdown shutdown, LongSupplier nanoClock) {
-        this.control = control;
-        this.shutdown = shutdown;
-        this.nanoClock = nanoClock;
-    }
 
     /// Runs until the device stops; the thread that stops it unparks this one.
     void run() {

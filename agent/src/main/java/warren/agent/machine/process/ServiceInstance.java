@@ -61,7 +61,7 @@ public final class ServiceInstance {
     public boolean ensure() throws IOException {
         holder = ServiceFiles.lockHolder(lock);
         holder.ifPresent(freezes::check);
-        if (replacer.isStarting() || (holder.isEmpty() && !ServiceProcess.isLocked(lock))) {
+        if (replacer.isStarting() || (holder.isEmpty() && !ServiceFiles.isLocked(lock))) {
             return replacer.start(Duration.ZERO);
         }
         if (replacer.prepareReplacement()) {
