@@ -3,6 +3,7 @@ package warren.agent.membership.peer;
 
 import static warren.agent.AgentSamples.print;
 
+import java.util.HexFormat;
 import warren.cluster.probe.Probe;
 import warren.cluster.probe.ProbeKey;
 import warren.net.Endpoint;
@@ -15,8 +16,8 @@ import warren.wireguard.X25519;
 /// A request and a reply in each disguise.
 public final class DisguisedProbeSamples {
     public static void printAll() {
-        PrivateKey sender = PrivateKey.ofHex("11".repeat(32));
-        PrivateKey receiver = PrivateKey.ofHex("22".repeat(32));
+        PrivateKey sender = new PrivateKey(HexFormat.of().parseHex("11".repeat(32)));
+        PrivateKey receiver = new PrivateKey(HexFormat.of().parseHex("22".repeat(32)));
         X25519 curve = new X25519();
         ProbeKey key = ProbeKey.derive(sender, curve.publicKey(sender), curve.publicKey(receiver));
         Endpoint seen = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);

@@ -4,7 +4,6 @@ package warren.net;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HexFormat;
 
 /// 32 bytes of key material. All keys are compared in constant time, decoded strictly and wiped on
 /// request. The subclasses say what the bytes are for and how they print.
@@ -28,11 +27,6 @@ abstract sealed class Key32 permits PublicKey, PrivateKey, PresharedKey {
     /// As `wg` writes keys.
     public final String toBase64() {
         return Base64.getEncoder().encodeToString(bytes);
-    }
-
-    /// As the UAPI writes keys: 64 lower-case digits.
-    public final String toHex() {
-        return HexFormat.of().formatHex(bytes);
     }
 
     /// Whether all bytes are zero, which the UAPI and the kernel read as "no key".
@@ -76,16 +70,5 @@ abstract sealed class Key32 permits PublicKey, PrivateKey, PresharedKey {
             throw new IllegalArgumentException("a key is 44 characters of base64");
         }
         return bytes;
-    }
-
-    static byte[] fromHex(String text) {
-        if (text.length() != 2 * LENGTH) {
-            throw new IllegalArgumentException("a key is 64 hexadecimal digits");
-        }
-        try {
-            return HexFormat.of().parseHex(text);
-        } catch (IllegalArgumentException _) { // the original message would repeat the text
-            throw new IllegalArgumentException("a key is 64 hexadecimal digits");
-        }
     }
 }

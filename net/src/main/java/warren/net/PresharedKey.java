@@ -19,10 +19,6 @@ public final class PresharedKey extends Key32 implements Destroyable {
         return new PresharedKey(fromBase64(text));
     }
 
-    public static PresharedKey ofHex(String text) {
-        return new PresharedKey(fromHex(text));
-    }
-
     @Override
     public void destroy() {
         wipe();

@@ -14,10 +14,6 @@ public final class PrivateKey extends Key32 implements Destroyable {
         return new PrivateKey(fromBase64(text));
     }
 
-    public static PrivateKey ofHex(String text) {
-        return new PrivateKey(fromHex(text));
-    }
-
     @Override
     public void destroy() {
         wipe();

@@ -11,10 +11,6 @@ public final class PublicKey extends Key32 {
         return new PublicKey(fromBase64(text));
     }
 
-    public static PublicKey ofHex(String text) {
-        return new PublicKey(fromHex(text));
-    }
-
     /// The first digits: enough to distinguish peers in a log.
     @Override
     public String toString() {

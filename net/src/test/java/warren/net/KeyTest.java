@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,18 +19,19 @@ final class KeyTest {
     private static final String BASE64 = "yAnz5TF+lXXJte14tji3zlMNq+hd2rYUIgJBgB3fBmk=";
 
     @Test
-    void readsAndWritesBase64AndHexAsWgDoes() {
+    void readsAndWritesBase64AsWgDoes() {
         Random random = new Random(1);
         byte[] bytes = new byte[32];
         for (int i = 0; i < 1000; i++) {
             random.nextBytes(bytes);
             PublicKey key = new PublicKey(bytes);
             assertEquals(key, PublicKey.ofBase64(key.toBase64()));
-            assertEquals(key, PublicKey.ofHex(key.toHex()));
             assertArrayEquals(bytes, key.toBytes());
         }
         assertEquals(BASE64, PublicKey.ofBase64(BASE64).toBase64());
-        assertEquals("c809f3e5317e9575", PublicKey.ofBase64(BASE64).toHex().substring(0, 16));
+        assertEquals(
+                "c809f3e5317e9575",
+                HexFormat.of().formatHex(PublicKey.ofBase64(BASE64).toBytes(), 0, 8));
     }
 
     /// The last character before the padding carries two unused bits, which must be zero: `h` and
@@ -52,31 +54,11 @@ final class KeyTest {
         assertThrows(IllegalArgumentException.class, () -> PublicKey.ofBase64(text));
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "00",
-                "0x00000000000000000000000000000000000000000000000000000000000000",
-                "000000000000000000000000000000000000000000000000000000000000000",
-                "00000000000000000000000000000000000000000000000000000000000000000",
-                "000000000000000000000000000000000000000000000000000000000000000g",
-                "000000000000000000000000000000000000000000000000000000000000000 "
-            })
-    void refusesHexThatIsNotExactlyAKey(String text) {
-        assertThrows(IllegalArgumentException.class, () -> PublicKey.ofHex(text));
-    }
-
     @Test
     void doesNotRepeatASecretInAnError() {
         String typo = BASE64.replace('=', '!');
         var base64 = assertThrows(IllegalArgumentException.class, () -> PrivateKey.ofBase64(typo));
         assertFalse(base64.toString().contains("yAnz5"));
-        var hex =
-                assertThrows(
-                        IllegalArgumentException.class,
-                        () -> PresharedKey.ofHex("abcdef".repeat(10) + "zzzz"));
-        assertFalse(hex.toString().contains("abcdef"));
     }
 
     @Test

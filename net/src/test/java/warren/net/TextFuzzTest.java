@@ -24,10 +24,6 @@ final class TextFuzzTest {
             assertEquals(text, PublicKey.ofBase64(text).toBase64());
         } catch (IllegalArgumentException _) { // the only exception allowed for an invalid key
         }
-        try {
-            assertEquals(text.length(), PublicKey.ofHex(text).toHex().length());
-        } catch (IllegalArgumentException _) { // likewise
-        }
     }
 
     private static <T> void roundTrip(String text, Function<String, T> parse) {

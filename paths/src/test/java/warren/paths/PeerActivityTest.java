@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.paths.Times.ZERO;
 
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class PeerActivityTest {
     void theContactFollowsEachPartOfThePeersState() {
         PresharedKey none = PresharedKey.none();
         Endpoint at = Endpoint.of(IpAddress.v4(1), 1);
-        PublicKey other = PublicKey.ofHex("01".repeat(32));
+        PublicKey other = new PublicKey(HexFormat.of().parseHex("01".repeat(32)));
         PeerState first = new PeerState(KEY, none, null, null, 0, 0, 0, List.of());
         for (PeerState changed :
                 List.of(

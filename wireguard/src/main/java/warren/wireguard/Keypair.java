@@ -66,10 +66,6 @@ public final class Keypair {
         this.receiveKey = aead.key(initiator ? keys.fromResponder : keys.fromInitiator);
     }
 
-    public Peer peer() {
-        return peer;
-    }
-
     /// Opens packets `from` to `to` (exclusive) of `batch`, each a whole transport message for this
     /// keypair (see [WireguardInterface#keypair]) that came from `source`: checks and decrypts in
     /// place, drops

@@ -41,9 +41,6 @@ final class ProtocolConstants {
     /// Limits the key agreements that one peer can cause to fifty a second, like Linux.
     static final long INITIATION_INTERVAL_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /// Retries before a handshake is abandoned.
-    static final int HANDSHAKE_ATTEMPTS_MAX = (int) (REKEY_ATTEMPT_TIME / REKEY_TIMEOUT);
-
     /// How many packets may wait for a handshake, for each peer, like Linux. Enough for the opening
     /// burst of many connections, and few enough to bound memory.
     static final int STAGED_PACKETS_MAX = 128;

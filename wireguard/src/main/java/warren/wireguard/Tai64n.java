@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.wireguard;
 
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 
 /// A TAI64N label (whitepaper section 5.4.2), which protects the handshake against replay. Twelve
 /// bytes that sort by time: 2^62 plus TAI seconds, then nanoseconds, big-endian.
@@ -30,24 +30,13 @@ public record Tai64n(long seconds, int nanos) implements Comparable<Tai64n> {
 
     /// Reads the label at `bytes[at, at + 12)`.
     public static Tai64n read(byte[] bytes, int at) {
-        return new Tai64n(number(bytes, at, 8), (int) number(bytes, at + 8, 4));
-    }
-
-    /// Writes the label to `bytes[at, at + 12)`.
-    public void write(byte[] bytes, int at) {
-        for (int i = 0; i < 8; i++) {
-            bytes[at + i] = (byte) (seconds >>> (56 - 8 * i));
-        }
-        for (int i = 0; i < 4; i++) {
-            bytes[at + 8 + i] = (byte) (nanos >>> (24 - 8 * i));
-        }
+        ByteBuffer in = ByteBuffer.wrap(bytes, at, LENGTH);
+        return new Tai64n(in.getLong(), in.getInt());
     }
 
     /// The 12 bytes in a new array.
     public byte[] toBytes() {
-        byte[] bytes = new byte[LENGTH];
-        write(bytes, 0);
-        return bytes;
+        return ByteBuffer.allocate(LENGTH).putLong(seconds).putInt(nanos).array();
     }
 
     public boolean isAfter(Tai64n other) {
@@ -69,13 +58,5 @@ public record Tai64n(long seconds, int nanos) implements Comparable<Tai64n> {
 
     Tai64n plusSeconds(long more) {
         return new Tai64n(seconds + more, nanos);
-    }
-
-    private static long number(byte[] bytes, int at, int count) {
-        long value = 0;
-        for (byte b : Arrays.copyOfRange(bytes, at, at + count)) {
-            value = value << 8 | (b & 0xff);
-        }
-        return value;
     }
 }

@@ -53,12 +53,6 @@ public final class WireguardInterface {
     private volatile boolean up;
     private volatile Predicate<IpAddress> inside = _ -> false;
 
-    /// A device with one lane that is down and has no key and no peers.
-    public WireguardInterface(
-            Aead aead, RandomSource random, TimestampSource timestamps, InstantSource wallClock) {
-        this(aead, 1, random, timestamps, wallClock);
-    }
-
     /// A device that is down and has no key and no peers.
     ///
     /// @param lanes how many lanes may seal packets of one session at the same time: see [Outbox]

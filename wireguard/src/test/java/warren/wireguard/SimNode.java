@@ -66,6 +66,7 @@ final class SimNode {
         device =
                 new WireguardInterface(
                         AEAD,
+                        1,
                         network.random::nextBytes,
                         new IncreasingTimestamps(this::wallClock, storedBound, this::store),
                         this::wallClock);

@@ -23,7 +23,7 @@ final class Tai64nTest {
     void readsWhatItWrote() {
         byte[] bytes = new byte[20];
         Tai64n label = Tai64n.ofUnix(1_800_000_000, 999_999_999);
-        label.write(bytes, 5);
+        System.arraycopy(label.toBytes(), 0, bytes, 5, Tai64n.LENGTH);
         assertEquals(label, Tai64n.read(bytes, 5));
     }
 

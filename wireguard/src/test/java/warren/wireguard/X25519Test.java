@@ -47,11 +47,13 @@ final class X25519Test {
     @Test
     void derivesThePublicKeyOfAPrivateOne() {
         PrivateKey alice =
-                PrivateKey.ofHex(
-                        "77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a");
+                new PrivateKey(
+                        HexFormat.of()
+                                .parseHex(
+                                        "77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a"));
         assertEquals(
                 "8520f0098930a754748b7ddcb43ef75a0dbf3a0d26381af4eba4a98eaa9b4e6a",
-                x25519.publicKey(alice).toHex());
+                HexFormat.of().formatHex(x25519.publicKey(alice).toBytes()));
     }
 
     /// The points of order 1, 2, 4 and 8 and their non-canonical encodings, as listed for

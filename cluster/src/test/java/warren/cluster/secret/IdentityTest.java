@@ -81,7 +81,7 @@ final class IdentityTest {
         assertEquals("fd20:76f2:29ff::/48", NodeAddress.containers(cluster).toString());
         assertEquals(
                 "06c31c5fb0c6720d3c90138926d7b77acf64e72c0f6c7fb8000e7b9e30c499dc",
-                presharedKey.toHex());
+                HexFormat.of().formatHex(presharedKey.toBytes()));
         assertEquals(
                 "3bffd7176fd7139c04a2873f8b26feb32e61fd527c189bf1ae0ef0a9c0887581",
                 HexFormat.of().formatHex(keys.gossipKey()));

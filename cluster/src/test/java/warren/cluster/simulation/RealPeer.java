@@ -43,6 +43,7 @@ final class RealPeer {
         device =
                 new WireguardInterface(
                         new JceAead(),
+                        1,
                         bytes -> {
                             random.nextBytes(bytes);
                             lastRandom =

@@ -16,6 +16,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,8 +89,8 @@ final class HostileTunnelTest {
             var in = new UapiInput(new ByteArrayInputStream(response.getBytes(UTF_8)));
             assertThrows(IOException.class, () -> UapiStateCodec.read(in, "get", cache));
         }
-        assertNotNull(cache.get(PublicKey.ofHex("%064x".formatted(10))));
-        assertNull(cache.get(PublicKey.ofHex("%064x".formatted(1))));
+        assertNotNull(cache.get(new PublicKey(HexFormat.of().parseHex("%064x".formatted(10)))));
+        assertNull(cache.get(new PublicKey(HexFormat.of().parseHex("%064x".formatted(1)))));
     }
 
     /// The agent keeps peers in maps by their keys.

@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -96,6 +97,8 @@ final class ParsedPeersTest {
 
         ParsedPeers.Entry entry = previous.get(peer.publicKey());
         assertTrue(entry.state().presharedKey().isZero());
-        assertFalse(new String(entry.text(), US_ASCII).contains(peer.presharedKey().toHex()));
+        assertFalse(
+                new String(entry.text(), US_ASCII)
+                        .contains(HexFormat.of().formatHex(peer.presharedKey().toBytes())));
     }
 }

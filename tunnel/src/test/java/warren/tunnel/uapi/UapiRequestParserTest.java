@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,13 +50,14 @@ class UapiRequestParserTest {
                         "");
         List<UapiLine> expected =
                 List.of(
-                        new UapiLine.SetPrivateKey(PrivateKey.ofHex(KEY_A)),
+                        new UapiLine.SetPrivateKey(new PrivateKey(HexFormat.of().parseHex(KEY_A))),
                         new UapiLine.SetListenPort(51820),
                         new UapiLine.SetFwmark(-1),
                         UapiLine.Flag.REPLACE_PEERS,
-                        new UapiLine.SelectPeer(PublicKey.ofHex(KEY_B)),
+                        new UapiLine.SelectPeer(new PublicKey(HexFormat.of().parseHex(KEY_B))),
                         UapiLine.Flag.UPDATE_ONLY,
-                        new UapiLine.SetPresharedKey(PresharedKey.ofHex(KEY_A)),
+                        new UapiLine.SetPresharedKey(
+                                new PresharedKey(HexFormat.of().parseHex(KEY_A))),
                         new UapiLine.SetEndpoint(
                                 Endpoint.of(IpAddress.parse("2001:db8::1"), 51821)),
                         new UapiLine.SetPersistentKeepalive(25),
@@ -63,7 +65,7 @@ class UapiRequestParserTest {
                         new UapiLine.AddAllowedIp(IpPrefix.parse("10.0.0.0/8")),
                         new UapiLine.RemoveAllowedIp(IpPrefix.parse("fd00::/64")),
                         UapiLine.Flag.PROTOCOL_VERSION,
-                        new UapiLine.SelectPeer(PublicKey.ofHex(KEY_A)),
+                        new UapiLine.SelectPeer(new PublicKey(HexFormat.of().parseHex(KEY_A))),
                         UapiLine.Flag.REMOVE);
         assertEquals(expected, assertInstanceOf(UapiRequest.Set.class, request).lines());
     }

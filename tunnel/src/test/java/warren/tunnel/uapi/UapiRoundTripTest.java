@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -40,13 +41,13 @@ class UapiRoundTripTest {
 
     @Test
     void changeParsesToTheExpectedLines() throws IOException {
-        PublicKey a = PublicKey.ofHex("a1".repeat(32));
-        PublicKey b = PublicKey.ofHex("b2".repeat(32));
+        PublicKey a = new PublicKey(HexFormat.of().parseHex("a1".repeat(32)));
+        PublicKey b = new PublicKey(HexFormat.of().parseHex("b2".repeat(32)));
         Endpoint endpoint = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);
         IpPrefix ten = IpPrefix.parse("10.0.0.0/8");
         IpPrefix ula = IpPrefix.parse("fd00::1/128");
-        PrivateKey key = PrivateKey.ofHex("c3".repeat(32));
-        PresharedKey psk = PresharedKey.ofHex("d4".repeat(32));
+        PrivateKey key = new PrivateKey(HexFormat.of().parseHex("c3".repeat(32)));
+        PresharedKey psk = new PresharedKey(HexFormat.of().parseHex("d4".repeat(32)));
         InterfaceConfig change =
                 InterfaceConfig.unchanged()
                         .withPrivateKey(key)

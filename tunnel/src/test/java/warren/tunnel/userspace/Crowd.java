@@ -89,6 +89,7 @@ public final class Crowd {
         WireguardInterface device =
                 new WireguardInterface(
                         AeadChoice.choose("libcrypto"),
+                        1,
                         bytes -> fill(bytes, random, number),
                         new IncreasingTimestamps(
                                 InstantSource.system(),

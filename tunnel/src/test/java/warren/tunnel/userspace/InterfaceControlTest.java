@@ -10,6 +10,7 @@ import java.net.DatagramSocket;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
@@ -71,7 +72,12 @@ class InterfaceControlTest {
                                             (device, control) -> {
                                                 Peer peer =
                                                         device.addPeer(
-                                                                PublicKey.ofHex("09".repeat(32)));
+                                                                new PublicKey(
+                                                                        HexFormat.of()
+                                                                                .parseHex(
+                                                                                        "09"
+                                                                                                .repeat(
+                                                                                                        32))));
                                                 control.followRoutes();
                                                 peer.setEndpoint(learned, 0);
                                                 assertEquals(learned, peer.endpoint());
@@ -125,6 +131,7 @@ class InterfaceControlTest {
         var device =
                 new WireguardInterface(
                         new JceAead(),
+                        1,
                         new Random(1)::nextBytes,
                         timestamps,
                         InstantSource.system());

@@ -42,6 +42,7 @@ final class PeerRunsTest {
     private final WireguardInterface device =
             new WireguardInterface(
                     new JceAead(),
+                    1,
                     new Random(1)::nextBytes,
                     new IncreasingTimestamps(
                             InstantSource.system(),

@@ -41,6 +41,7 @@ final class SenderTest {
     private final WireguardInterface device =
             new WireguardInterface(
                     new JceAead(),
+                    1,
                     new Random(1)::nextBytes,
                     new IncreasingTimestamps(
                             InstantSource.system(),

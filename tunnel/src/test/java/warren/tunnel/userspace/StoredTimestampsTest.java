@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,8 +20,8 @@ import warren.tunnel.files.TimestampFiles;
 import warren.wireguard.Tai64n;
 
 class StoredTimestampsTest {
-    private static final PublicKey KEY = PublicKey.ofHex("a1".repeat(32));
-    private static final PublicKey OTHER = PublicKey.ofHex("b2".repeat(32));
+    private static final PublicKey KEY = new PublicKey(HexFormat.of().parseHex("a1".repeat(32)));
+    private static final PublicKey OTHER = new PublicKey(HexFormat.of().parseHex("b2".repeat(32)));
 
     @TempDir Path temporary;
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");

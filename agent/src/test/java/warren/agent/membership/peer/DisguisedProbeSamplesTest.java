@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,8 +24,8 @@ final class DisguisedProbeSamplesTest {
     @ParameterizedTest
     @ValueSource(ints = {ProbeLengths.HANDSHAKE, ProbeLengths.DATA})
     void probesKeepTheirLayout(int size) throws IOException {
-        PrivateKey sender = PrivateKey.ofHex("11".repeat(32));
-        PrivateKey receiver = PrivateKey.ofHex("22".repeat(32));
+        PrivateKey sender = new PrivateKey(HexFormat.of().parseHex("11".repeat(32)));
+        PrivateKey receiver = new PrivateKey(HexFormat.of().parseHex("22".repeat(32)));
         X25519 curve = new X25519();
         ProbeKey key = ProbeKey.derive(sender, curve.publicKey(sender), curve.publicKey(receiver));
         Endpoint seen = Endpoint.of(IpAddress.parse("192.0.2.1"), 51820);

@@ -54,7 +54,7 @@ final class MemberTunnel {
         InstantSource clock = InstantSource.system();
         var timestamps =
                 new IncreasingTimestamps(clock, Tai64n.ZERO, IncreasingTimestamps.Reservation.NONE);
-        this.device = new WireguardInterface(CIPHER, fleet.random::nextBytes, timestamps, clock);
+        this.device = new WireguardInterface(CIPHER, 1, fleet.random::nextBytes, timestamps, clock);
         device.setPrivateKey(key);
         device.up(System.nanoTime(), OUTBOX);
     }
