@@ -38,7 +38,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
     /// is.
     @Nullable Diagnosis leftovers() throws IOException {
         if (files.hasRemains()) {
-            return StateProblems.recordsMissing(files.directory());
+            return StateProblems.recordsMissing(files.directory().path(NodeFiles.RECORDS));
         }
         return isTunnelRunning() ? StateProblems.allMissing(config.stateDirectory()) : null;
     }

@@ -140,7 +140,7 @@ final class NodeMaker {
         String name = name(request.name());
         Keys keys = new Keys(host.random());
         NodeSettings settings =
-                new NodeSettings(name, endpoints(request.endpoints()), List.of(), List.of());
+                new NodeSettings(name, endpoints(request.endpoints()), List.of(), List.of(), null);
         ClusterDescriptor descriptor =
                 new ClusterDescriptor(cluster, name, network, secret.number());
         NodeRecord record =

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
 import warren.cluster.node.FastCurves;
@@ -65,7 +66,15 @@ class ContainerListTest {
             agents.pass(Duration.ofSeconds(10));
             b.attach();
             var healthy = new Availability(true, Readiness.READY, List.of(), true);
-            var names = new ContainerNames("web", List.of(), "warren", healthy, Map.of(), Set.of());
+            var names =
+                    new ContainerNames(
+                            "web",
+                            List.of(),
+                            "warren",
+                            healthy,
+                            Map.of(),
+                            Set.of(),
+                            ComposeProject.NONE);
             b.daemon().running().components().dataPlane.attachments.setNames(Map.of("b", names));
             agents.pass(Duration.ofSeconds(10));
             for (Agents.Agent each : List.of(a, b)) {

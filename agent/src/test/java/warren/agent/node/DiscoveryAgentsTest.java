@@ -33,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
 import warren.agent.membership.feature.NodeCore;
@@ -100,7 +101,8 @@ class DiscoveryAgentsTest {
                 new Availability(
                         readiness != Readiness.UNHEALTHY,
                         readiness,
-                        List.of(description.toShare(readiness)));
+                        List.of(description.toShare(readiness)),
+                        false);
         node.daemon()
                 .running()
                 .components()
@@ -115,7 +117,8 @@ class DiscoveryAgentsTest {
                                         "warren",
                                         availability,
                                         Map.of(),
-                                        Set.of())));
+                                        Set.of(),
+                                        ComposeProject.NONE)));
         pass(2);
     }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.dns.DnsQuery;
@@ -67,7 +68,13 @@ class StableAgentsTest {
     private void setState(Agents.Agent node, Readiness state) throws IOException {
         var names =
                 new ContainerNames(
-                        "app", List.of(), "warren", Availability.of(state), Map.of(), Set.of());
+                        "app",
+                        List.of(),
+                        "warren",
+                        Availability.of(state),
+                        Map.of(),
+                        Set.of(),
+                        ComposeProject.NONE);
         node.components().dataPlane.attachments.setNames(Map.of(node.name(), names));
         agents.pass(Duration.ofSeconds(2));
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
 import warren.cluster.node.FastCurves;
@@ -75,7 +76,13 @@ class WhyAdviceTest {
         on.host().namespaces().listen(db.address(), false, "0.0.0.0", 53);
         var names =
                 new ContainerNames(
-                        "db", List.of(), "", Availability.of(Readiness.PAUSED), Map.of(), Set.of());
+                        "db",
+                        List.of(),
+                        "",
+                        Availability.of(Readiness.PAUSED),
+                        Map.of(),
+                        Set.of(),
+                        ComposeProject.NONE);
         db.announce();
         on.daemon().running().components().dataPlane.attachments.setNames(Map.of(db.key(), names));
         agents.pass(Duration.ofSeconds(20));

@@ -388,7 +388,7 @@ final class WiredNode implements AutoCloseable {
         List<IpAddress> local = CONTAINERS.stream().map(IpAddress::parse).toList();
         return rules.isEmpty()
                 ? new Admissions(AccessFilters.NONE, Map.of())
-                : new Admissions(new AccessFilters(targets, local, List.of()), Map.of());
+                : new Admissions(new AccessFilters(targets, local, List.of(), List.of()), Map.of());
     }
 
     /// An entry of an access rule, with addresses in place of its name.
@@ -434,7 +434,8 @@ final class WiredNode implements AutoCloseable {
                         null,
                         bare.address(),
                         bare.interfaceName(),
-                        AccessRule.parse("client"));
+                        AccessRule.parse("client"),
+                        false);
         map.update(
                 local ->
                         local.withContainers(

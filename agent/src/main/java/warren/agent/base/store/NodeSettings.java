@@ -32,12 +32,6 @@ public record NodeSettings(
         trusted = List.copyOf(trusted);
     }
 
-    /// The settings of a permanent node.
-    public NodeSettings(
-            String name, List<HostPort> endpoints, List<HostPort> seeds, List<IpPrefix> trusted) {
-        this(name, endpoints, seeds, trusted, null);
-    }
-
     /// @throws IllegalArgumentException if the number is out of range
     public static Duration timeout(long seconds) {
         long most = JoinRequest.MAX_TIMEOUT.toSeconds();

@@ -78,11 +78,7 @@ public final class StateProblems {
     }
 
     /// Other files of a node exist, but `records` does not.
-    public static Diagnosis recordsMissing(StateDirectory directory) {
-        return recordsMissing(directory.path(NodeFiles.RECORDS));
-    }
-
-    static Diagnosis recordsMissing(Path file) {
+    public static Diagnosis recordsMissing(Path file) {
         return ProblemCode.STATE_MISSING
                 .of(file + " is missing")
                 .because("the directory holds other files of a node")
@@ -101,11 +97,7 @@ public final class StateProblems {
     }
 
     /// @param names the containers that still have a link
-    public static Diagnosis containers(StateDirectory directory, boolean missing, String names) {
-        return containers(directory.path(NodeFiles.CONTAINERS), missing, names);
-    }
-
-    static Diagnosis containers(Path file, boolean missing, String names) {
+    public static Diagnosis containers(Path file, boolean missing, String names) {
         return damaged(file, missing ? MISSING : "the file is damaged", List.of(RESTORE))
                 .because("these containers are still connected: " + names)
                 .fix(

@@ -18,13 +18,8 @@ public record Availability(
         shares = List.copyOf(shares);
     }
 
-    /// For a container without a health check.
-    public Availability(boolean healthy, Readiness readiness, List<Share> shares) {
-        this(healthy, readiness, shares, false);
-    }
-
     public static Availability of(Readiness readiness) {
-        return new Availability(readiness != Readiness.UNHEALTHY, readiness, List.of());
+        return new Availability(readiness != Readiness.UNHEALTHY, readiness, List.of(), false);
     }
 
     /// Whether the container is ready because its health check passes.

@@ -60,18 +60,7 @@ public record Container(
             @Nullable NamespaceId namespace,
             IpAddress address,
             String interfaceName) {
-        this(name, names, netns, namespace, address, interfaceName, null);
-    }
-
-    public Container(
-            String name,
-            ContainerNames names,
-            Path netns,
-            @Nullable NamespaceId namespace,
-            IpAddress address,
-            String interfaceName,
-            @Nullable AccessRule rule) {
-        this(name, names, netns, namespace, address, interfaceName, rule, false);
+        this(name, names, netns, namespace, address, interfaceName, null, false);
     }
 
     public String title() {
@@ -184,7 +173,7 @@ public record Container(
     }
 
     Container withRule(@Nullable AccessRule next) {
-        return new Container(name, names, netns, namespace, address, interfaceName, next);
+        return new Container(name, names, netns, namespace, address, interfaceName, next, false);
     }
 
     /// The name of the host's end of the pair. It uses a hash, because the kernel allows 15 bytes.

@@ -27,22 +27,18 @@ public record ContainerNames(
         engineNames = Set.copyOf(engineNames);
     }
 
-    /// For a container outside Compose.
-    public ContainerNames(
-            String title,
-            List<String> aliases,
-            String network,
-            Availability availability,
-            Map<String, String> links,
-            Set<String> engineNames) {
-        this(title, aliases, network, availability, links, engineNames, ComposeProject.NONE);
-    }
-
     public static ContainerNames of(String title) {
         return of(title, List.of(), "");
     }
 
     public static ContainerNames of(String title, List<String> aliases, String network) {
-        return new ContainerNames(title, aliases, network, Availability.READY, Map.of(), Set.of());
+        return new ContainerNames(
+                title,
+                aliases,
+                network,
+                Availability.READY,
+                Map.of(),
+                Set.of(),
+                ComposeProject.NONE);
     }
 }

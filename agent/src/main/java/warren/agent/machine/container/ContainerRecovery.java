@@ -125,8 +125,9 @@ public final class ContainerRecovery {
                 connected.stream().map(Container::hostInterface).collect(Collectors.toSet());
         // A link that is still down belongs to an attachment that did not complete.
         if (hasClaims() && links.stream().anyMatch(it -> it.up() && !listed.contains(it.name()))) {
+            Path file = directory.path(NodeFiles.CONTAINERS);
             throw new ProblemException(
-                    StateProblems.containers(directory, missing, names(names, plan)), null);
+                    StateProblems.containers(file, missing, names(names, plan)), null);
         }
         if (!missing || !connected.isEmpty()) {
             directory.write(NodeFiles.CONTAINERS, ContainerFile.encode(connected));

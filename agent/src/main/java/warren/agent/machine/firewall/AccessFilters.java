@@ -18,7 +18,8 @@ public record AccessFilters(
         List<IpAddress> local,
         List<IpAddress> quarantined,
         List<Target> pending) {
-    public static final AccessFilters NONE = new AccessFilters(List.of(), List.of(), List.of());
+    public static final AccessFilters NONE =
+            new AccessFilters(List.of(), List.of(), List.of(), List.of());
 
     /// A container with a rule.
     public record Target(String link, IpAddress address, List<Permit> permits) {}
@@ -30,10 +31,6 @@ public record AccessFilters(
             List<String> protocols,
             int firstPort,
             int lastPort) {}
-
-    public AccessFilters(List<Target> targets, List<IpAddress> local, List<IpAddress> quarantined) {
-        this(targets, local, quarantined, List.of());
-    }
 
     AccessFilters withPendingOf(AccessFilters other) {
         return new AccessFilters(targets, local, quarantined, other.pending);

@@ -72,19 +72,11 @@ final class JoinListener implements JoinPort {
         this.handler = handler;
     }
 
-    static JoinListener start(int port, JoinHandler handler) throws IOException {
-        return start(bind(port), handler);
-    }
-
     static JoinListener start(ServerSocket server, JoinHandler handler) {
         JoinListener listener = new JoinListener(server, handler);
         Thread.ofVirtual().name("join-accept").start(listener::accept);
         Thread.ofVirtual().name("join-reap").start(listener::reap);
         return listener;
-    }
-
-    static void refuseTaken(int port) throws IOException {
-        bind(port).close();
     }
 
     static ServerSocket bind(int port) throws IOException {

@@ -301,7 +301,7 @@ public final class LinuxHost implements Host {
 
     @Override
     public JoinPort listen(int port, JoinHandler handler) throws IOException {
-        return JoinListener.start(port, handler);
+        return JoinListener.start(JoinListener.bind(port), handler);
     }
 
     @Override
@@ -332,7 +332,7 @@ public final class LinuxHost implements Host {
 
     @Override
     public void refuseTakenJoinPort(int port) throws IOException {
-        JoinListener.refuseTaken(port);
+        JoinListener.bind(port).close();
     }
 
     @Override

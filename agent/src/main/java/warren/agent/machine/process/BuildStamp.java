@@ -36,11 +36,7 @@ public final class BuildStamp {
     private volatile @Nullable Diagnosis problem;
 
     /// @param starter if it knows no build, no process is outdated
-    public BuildStamp(Role role, Path file, ProcessStarter starter, Instance instance) {
-        this(role, file, starter, instance, System::nanoTime);
-    }
-
-    BuildStamp(
+    public BuildStamp(
             Role role,
             Path file,
             ProcessStarter starter,

@@ -40,7 +40,8 @@ public final class ServiceInstance {
         BuildStamp.Instance pid = () -> Long.toString(running().pid());
         this.replacer =
                 new ProcessReplacer(
-                        new BuildStamp(role, directory.resolve("build"), starter, pid),
+                        new BuildStamp(
+                                role, directory.resolve("build"), starter, pid, System::nanoTime),
                         directory,
                         variables -> starter.startService(role, directory, variables),
                         _ -> LOG.log(Level.WARNING, "the {0} crashed; restarting it", role));

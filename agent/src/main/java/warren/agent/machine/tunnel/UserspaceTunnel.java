@@ -67,6 +67,7 @@ public final class UserspaceTunnel implements Tunnel {
     public UserspaceTunnel(
             String interfaceName, List<String> launcher, Path socketDirectory, Path errors) {
         this(
+                Role.TUNNEL,
                 interfaceName,
                 new ProcessStarter(launcher, System.getenv()),
                 socketDirectory,
@@ -75,15 +76,6 @@ public final class UserspaceTunnel implements Tunnel {
     }
 
     UserspaceTunnel(
-            String interfaceName,
-            ProcessStarter processes,
-            Path socketDirectory,
-            Path errors,
-            Duration timeout) {
-        this(Role.TUNNEL, interfaceName, processes, socketDirectory, errors, timeout);
-    }
-
-    private UserspaceTunnel(
             Role role,
             String interfaceName,
             ProcessStarter processes,
@@ -96,7 +88,8 @@ public final class UserspaceTunnel implements Tunnel {
 
         this.socketDirectory = socketDirectory;
         Path stampFile = errors.resolveSibling(role + ".build");
-        BuildStamp stamp = new BuildStamp(role, stampFile, processes, this::socketIdentity);
+        BuildStamp stamp =
+                new BuildStamp(role, stampFile, processes, this::socketIdentity, System::nanoTime);
         this.timeout = timeout;
         this.freezes = new FreezeWatch(role.toString(), System::nanoTime);
         this.replacer =

@@ -54,7 +54,11 @@ public final class TestNodes {
                 tunnelKey,
                 List.of(secret()),
                 new NodeSettings(
-                        name, List.of(), List.of(HostPort.parse("seed.example", 51821)), List.of()),
+                        name,
+                        List.of(),
+                        List.of(HostPort.parse("seed.example", 51821)),
+                        List.of(),
+                        null),
                 DESCRIPTOR,
                 NodeRecord.sign(content, identity, CLUSTER),
                 Stream.of(others).map(KnownNode::unheard).toList());

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
 
@@ -65,7 +66,8 @@ class DockerInventoryTest {
                                 "warren",
                                 new Availability(true, Readiness.STARTING, List.of(), true),
                                 Map.of("db", "db", "sql", "db", "old", "db"),
-                                local),
+                                local,
+                                ComposeProject.NONE),
                         B,
                         new ContainerNames(
                                 "db",
@@ -73,7 +75,8 @@ class DockerInventoryTest {
                                 "warren",
                                 new Availability(true, Readiness.STARTING, List.of(), true),
                                 Map.of(),
-                                local)),
+                                local,
+                                ComposeProject.NONE)),
                 names());
     }
 

@@ -135,7 +135,8 @@ class SharedInventoryTest {
                         Readiness.STOPPING,
                         List.of(
                                 new Share("b".repeat(12), 1, Readiness.READY),
-                                new Share("c".repeat(12), 1, Readiness.READY)));
+                                new Share("c".repeat(12), 1, Readiness.READY)),
+                        false);
         define(APP, "", SHARED);
         define(SIDECAR, "", SHARED);
         inventory.resync(new TreeSet<>(Set.of(APP, SIDECAR)));
@@ -180,7 +181,8 @@ class SharedInventoryTest {
                 new Availability(
                         true,
                         Readiness.READY,
-                        List.of(new Share("b".repeat(12), 1, Readiness.STOPPING)));
+                        List.of(new Share("b".repeat(12), 1, Readiness.STOPPING)),
+                        false);
         define(APP, "", "");
         define(SIDECAR, "", SHARED);
         inventory.resync(Set.of(APP, SIDECAR));
@@ -225,7 +227,8 @@ class SharedInventoryTest {
                         Readiness.READY,
                         List.of(
                                 new Share("a".repeat(12), 1, Readiness.READY),
-                                new Share("b".repeat(12), 1, Readiness.READY)));
+                                new Share("b".repeat(12), 1, Readiness.READY)),
+                        false);
         define(APP, "", SHARED);
         define(SIDECAR, "", SHARED);
         docker.describeFails = true;

@@ -106,7 +106,8 @@ final class Rulesets {
                                                 permits))
                         .toList(),
                 web.subList(0, 1),
-                List.of(IpAddress.parse("10.100.4.7")));
+                List.of(IpAddress.parse("10.100.4.7")),
+                List.of());
     }
 
     private static NftRuleset.Devices devices() {
@@ -166,7 +167,9 @@ final class Rulesets {
         NftRuleset.SourceFilter last = containers.getLast();
         var target = new AccessFilters.Target(last.link(), last.addresses().getFirst(), List.of());
         return fullWith(
-                "wg0", containers, new AccessFilters(List.of(target), List.of(), List.of()));
+                "wg0",
+                containers,
+                new AccessFilters(List.of(target), List.of(), List.of(), List.of()));
     }
 
     static NftRuleset withTunnel(String name) {

@@ -29,6 +29,7 @@ import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
 import warren.net.InterfaceConfig;
+import warren.tunnel.confine.Role;
 
 /// The contract against the real device, in a network namespace of the test.
 @Tag("root")
@@ -73,6 +74,7 @@ class UserspaceTunnelTest extends TunnelContract {
         launcher.add(script().toString());
         UserspaceTunnel slow =
                 new UserspaceTunnel(
+                        Role.TUNNEL,
                         "wagt1",
                         new ProcessStarter(launcher, Map.of()),
                         sockets(),
@@ -113,6 +115,7 @@ class UserspaceTunnelTest extends TunnelContract {
 
     private static UserspaceTunnel ofBuild(String build, String program) {
         return new UserspaceTunnel(
+                Role.TUNNEL,
                 "wagt3",
                 new ProcessStarter(isolated(program), Map.of("WARREN_BUILD", build)),
                 sockets(),

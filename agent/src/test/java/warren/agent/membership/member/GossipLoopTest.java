@@ -82,7 +82,7 @@ class GossipLoopTest {
                         identity,
                         new PrivateKey(bytes()),
                         List.of(secret),
-                        new NodeSettings("n", List.of(), List.of(), List.of()),
+                        new NodeSettings("n", List.of(), List.of(), List.of(), null),
                         new ClusterDescriptor(CLUSTER, "c", OverlayNetwork.DEFAULT, 1),
                         record(1, OUR_INSTANCE),
                         others);

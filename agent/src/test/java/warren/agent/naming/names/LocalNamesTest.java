@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
@@ -30,7 +31,15 @@ final class LocalNamesTest {
 
     private static Container healthy(String name, String address) {
         var passing = new Availability(true, Readiness.READY, List.of(), true);
-        var names = new ContainerNames(name, List.of(), "warren", passing, Map.of(), Set.of());
+        var names =
+                new ContainerNames(
+                        name,
+                        List.of(),
+                        "warren",
+                        passing,
+                        Map.of(),
+                        Set.of(),
+                        ComposeProject.NONE);
         return new Container(
                 "endpoint-" + name,
                 names,
@@ -38,6 +47,7 @@ final class LocalNamesTest {
                 null,
                 IpAddress.parse(address),
                 "eth0",
-                null);
+                null,
+                false);
     }
 }

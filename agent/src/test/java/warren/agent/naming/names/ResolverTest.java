@@ -116,7 +116,8 @@ class ResolverTest implements Resolver.Directory {
                         "warren",
                         Availability.of(readiness),
                         Map.of(),
-                        Set.of()));
+                        Set.of(),
+                        ComposeProject.NONE));
     }
 
     private static NodeRecord record(String name, int seed, String... blocks) {
@@ -274,7 +275,8 @@ class ResolverTest implements Resolver.Directory {
                                 "warren",
                                 Availability.READY,
                                 Map.of("web", "api.v2"),
-                                Set.of("db"))));
+                                Set.of("db"),
+                                ComposeProject.NONE)));
         assertEquals("10.100.1.4", resolve("web", "A"));
         assertEquals("forwarded", resolve("db", "A"));
         assertEquals("10.100.1.3", resolve("db.warren", "A"));
@@ -548,7 +550,8 @@ class ResolverTest implements Resolver.Directory {
                         null,
                         plain.address(),
                         "eth0",
-                        AccessRule.parse("app"));
+                        AccessRule.parse("app"),
+                        false);
         there.clear();
         there.addAll(List.of(open, guarded));
         var admission = new CompletableFuture<Boolean>();

@@ -24,7 +24,8 @@ class LimitsTest {
                 null,
                 IpAddress.v4(host),
                 "eth0",
-                rule);
+                rule,
+                false);
     }
 
     private static AccessFilters.Target target(int host, int clients) {
@@ -39,7 +40,8 @@ class LimitsTest {
         List<AccessFilters.Target> targets =
                 List.of(target(1, 20_000), target(2, 20_000), target(3, 10));
         AdmittedTraffic admitted =
-                AdmittedTraffic.of(new AccessFilters(targets, List.of(), List.of()), 1 << 16);
+                AdmittedTraffic.of(
+                        new AccessFilters(targets, List.of(), List.of(), List.of()), 1 << 16);
         Limits limits = Limits.NONE;
 
         assertEquals(2 * 20_010, admitted.permits().size());
