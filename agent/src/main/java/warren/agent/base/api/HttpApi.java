@@ -19,14 +19,8 @@ import warren.control.Route;
 import warren.control.Routes;
 
 /// Serves the [Routes] on the agent's Unix socket.
-public final class HttpApi {
+public record HttpApi(AgentApi agent) {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
-
-    private final AgentApi agent;
-
-    private HttpApi(AgentApi agent) {
-        this.agent = agent;
-    }
 
     /// Starts the server. The caller must hold the agent's lock, and the socket's directory must be
     /// private.

@@ -76,7 +76,7 @@ import warren.tunnel.files.TimestampFiles;
 ///
 /// Declare the name of each file that the agent writes as a constant here: `LostStateTest` damages
 /// every such file.
-public final class NodeFiles {
+public record NodeFiles(StateDirectory directory) {
     public static final String BACKUP = "format-1";
 
     /// Exists while the migration replaces files.
@@ -124,16 +124,6 @@ public final class NodeFiles {
 
     /// 32 bytes in base64, and a newline.
     private static final int KEY_LINE_LENGTH = 45;
-
-    private final StateDirectory directory;
-
-    public NodeFiles(StateDirectory directory) {
-        this.directory = directory;
-    }
-
-    public StateDirectory directory() {
-        return directory;
-    }
 
     /// Loads the saved node; null if this machine is not a node.
     ///

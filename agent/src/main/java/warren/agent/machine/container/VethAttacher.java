@@ -29,7 +29,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Connects real containers by veth pairs.
-public final class VethAttacher implements Attacher {
+public record VethAttacher(Rtnetlink host) implements Attacher {
     private static final Logger LOG = System.getLogger(VethAttacher.class.getName());
 
     private static final List<IpPrefix> DEFAULT_ROUTES =
@@ -45,12 +45,6 @@ public final class VethAttacher implements Attacher {
     /// An internal network has default routes only so that queries to the host's name servers reach
     /// the agent's resolver.
     private static final int INTERNAL_PRIORITY = 2048;
-
-    private final Rtnetlink host;
-
-    private VethAttacher(Rtnetlink host) {
-        this.host = host;
-    }
 
     public static VethAttacher open() throws IOException {
         return new VethAttacher(Rtnetlink.open());

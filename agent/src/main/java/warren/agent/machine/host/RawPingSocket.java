@@ -16,18 +16,8 @@ import warren.linux.icmp.EchoSocket;
 import warren.net.IpAddress;
 
 /// A raw ICMP socket for each address family, and the thread that receives from them.
-final class RawPingSocket implements PingSocket {
+record RawPingSocket(EchoSocket ipv4, EchoSocket ipv6, EventFd closeEvent) implements PingSocket {
     private static final Logger LOG = System.getLogger(RawPingSocket.class.getName());
-
-    private final EchoSocket ipv4;
-    private final EchoSocket ipv6;
-    private final EventFd closeEvent;
-
-    private RawPingSocket(EchoSocket ipv4, EchoSocket ipv6, EventFd closeEvent) {
-        this.ipv4 = ipv4;
-        this.ipv6 = ipv6;
-        this.closeEvent = closeEvent;
-    }
 
     static RawPingSocket open(LongConsumer onReply) throws IOException {
         EchoSocket ipv4 = EchoSocket.open(true);

@@ -25,12 +25,7 @@ import warren.linux.sysctl.Sysctl;
 import warren.net.IpAddress;
 
 /// The real network stack, of the namespace that the agent runs in.
-public final class NetlinkKernel implements Kernel {
-    private final Rtnetlink rtnetlink;
-
-    private NetlinkKernel(Rtnetlink rtnetlink) {
-        this.rtnetlink = rtnetlink;
-    }
+public record NetlinkKernel(Rtnetlink rtnetlink) implements Kernel {
 
     public static NetlinkKernel open() throws IOException {
         return new NetlinkKernel(Rtnetlink.open());
