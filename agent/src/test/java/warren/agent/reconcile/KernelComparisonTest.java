@@ -33,11 +33,11 @@ class KernelComparisonTest {
 
     @BeforeEach
     void converge() throws IOException {
-        List<DesiredState.Setting> settings = new ArrayList<>();
+        List<Change.Set> settings = new ArrayList<>();
         for (int i = 0; i <= CONTAINERS; i++) {
             String name = i == 0 ? "wg0" : "wr" + i;
             kernel.addLink(name, i == 0 ? "tun" : "veth", 1420, Kernel.ALIAS);
-            settings.add(new DesiredState.Setting(LinkSetting.IPV4_FORWARDING, name, 1));
+            settings.add(new Change.Set(LinkSetting.IPV4_FORWARDING, name, 1));
         }
         desired = new DesiredState(List.of(), settings, List.of(), List.of(), List.of());
         pass().forEach(kernel::apply);

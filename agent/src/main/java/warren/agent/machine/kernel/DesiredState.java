@@ -20,7 +20,7 @@ import warren.net.IpPrefix;
 /// @param peers all peers of the [VxlanInterface], which is deleted if it is not among the links
 public record DesiredState(
         List<DesiredLink> links,
-        List<Setting> settings,
+        List<Change.Set> settings,
         List<AssignedAddress> addresses,
         List<Route> routes,
         List<VxlanPeer> peers) {
@@ -40,12 +40,10 @@ public record DesiredState(
     /// One of Warren's links: up, with this MTU.
     public record DesiredLink(int link, int mtu) {}
 
-    public record Setting(LinkSetting setting, String link, int value) {}
-
     /// Collects a desired state. Confined to one thread.
     static final class Builder {
         final List<DesiredLink> links = new ArrayList<>();
-        final List<Setting> settings = new ArrayList<>();
+        final List<Change.Set> settings = new ArrayList<>();
         final List<AssignedAddress> addresses = new ArrayList<>();
         final List<Route> routes = new ArrayList<>();
         final List<VxlanPeer> peers = new ArrayList<>();
@@ -55,7 +53,7 @@ public record DesiredState(
         }
 
         void set(LinkSetting setting, Link link, int value) {
-            settings.add(new Setting(setting, link.name(), value));
+            settings.add(new Change.Set(setting, link.name(), value));
         }
 
         /// Of two routes with the same destination and metric, keeps the later one. The kernel

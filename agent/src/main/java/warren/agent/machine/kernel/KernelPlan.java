@@ -57,17 +57,17 @@ public final class KernelPlan {
     }
 
     private void settings(Kernel kernel) throws IOException {
-        for (DesiredState.Setting setting : desired.settings()) {
+        for (Change.Set setting : desired.settings()) {
             Integer value = kernel.setting(setting.setting(), setting.link());
             if (value != null && !satisfies(value, setting)) {
-                changes.add(new Change.Set(setting.setting(), setting.link(), setting.value()));
+                changes.add(setting);
             }
         }
     }
 
     /// A higher mode of the reverse path filter may replace the wanted one, so that Warren does not
     /// compete with the host's defaults for new links. Any value but 0 enables forwarding.
-    private static boolean satisfies(int value, DesiredState.Setting wanted) {
+    private static boolean satisfies(int value, Change.Set wanted) {
         return switch (wanted.setting()) {
             case IPV4_RP_FILTER, IPV6_FORWARDING -> value >= wanted.value();
             default -> value == wanted.value();
