@@ -67,31 +67,23 @@ public final class BoundedConnections implements ServerConnectionSelector {
                 context.remotePeer().address() instanceof InetSocketAddress tcp
                         ? IpAddress.of(tcp.getAddress())
                         : LOCAL;
-        return new Counted(http.connection(context), PendingConnections.source(client));
-    }
+        ServerConnection connection = http.connection(context);
+        IpPrefix source = PendingConnections.source(client);
+        return new ServerConnection() {
+            @Override
+            public void handle(Limit limit) throws InterruptedException {
+                threads.serve(Thread.currentThread(), source, () -> connection.handle(limit));
+            }
 
-    private final class Counted implements ServerConnection {
-        private final ServerConnection connection;
-        private final IpPrefix source;
+            @Override
+            public Duration idleTime() {
+                return connection.idleTime();
+            }
 
-        Counted(ServerConnection connection, IpPrefix source) {
-            this.connection = connection;
-            this.source = source;
-        }
-
-        @Override
-        public void handle(Limit limit) throws InterruptedException {
-            threads.serve(Thread.currentThread(), source, () -> connection.handle(limit));
-        }
-
-        @Override
-        public Duration idleTime() {
-            return connection.idleTime();
-        }
-
-        @Override
-        public void close(boolean interrupt) {
-            connection.close(interrupt);
-        }
+            @Override
+            public void close(boolean interrupt) {
+                connection.close(interrupt);
+            }
+        };
     }
 }

@@ -113,7 +113,7 @@ public final class FastPath implements AutoCloseable {
             String name = "wr_" + hook.getValue().name().toLowerCase(Locale.ROOT);
             wanted.put(hook.getKey(), object.program(name));
         }
-        boolean wasOn = MARKER.find(links) != null;
+        boolean wasOn = links.link(MARKER.name()) != null;
         if (wasOn) { // first, so that a replaced program hands over without a gap
             MARKER.turnOn(object, links);
         }

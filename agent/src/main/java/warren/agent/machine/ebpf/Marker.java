@@ -3,7 +3,6 @@ package warren.agent.machine.ebpf;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.machine.kernel.Snapshot;
 import warren.linux.bpf.LoadedObject;
@@ -19,22 +18,18 @@ record Marker(String name, String peer) {
     /// The key of a map with one entry.
     static final byte[] ONLY_KEY = new byte[4];
 
-    @Nullable Link find(Rtnetlink links) throws IOException {
-        return links.link(name);
-    }
-
     /// Turns off the programs of any agent, and returns whether they were on.
     @CanIgnoreReturnValue
     boolean delete() throws IOException {
         try (Rtnetlink links = Rtnetlink.open()) {
-            Link link = find(links);
+            Link link = links.link(name);
             return link != null && links.linkDelete(link.index());
         }
     }
 
     /// Creates the link unless it exists, and puts it into the programs' map.
     void turnOn(LoadedObject programs, Rtnetlink links) throws IOException {
-        Link link = find(links);
+        Link link = links.link(name);
         if (link == null) {
             NewLink.Peer other = new NewLink.Peer(peer, null, null, null);
             link = links.linkAdd(new NewLink.Veth(name, NodeNetwork.marked(), other));

@@ -30,10 +30,12 @@ record HostFilters(boolean input, boolean output) {
         }
     }
 
-    /// Whether legacy iptables may filter. It announces no changes, so even an empty table counts.
+    /// Whether legacy iptables may filter. It announces no changes, so any table counts, even
+    /// an empty one or `mangle`.
     static boolean hasLegacyTables() {
         try {
-            return Iptables.hasLegacyTables();
+            return !Iptables.LEGACY.legacyTables().isEmpty()
+                    || !Iptables.LEGACY_IPV6.legacyTables().isEmpty();
         } catch (IOException _) {
             return true;
         }

@@ -105,11 +105,6 @@ record Iptables(String program) {
         return all;
     }
 
-    /// Whether any legacy table exists, such as `mangle`.
-    static boolean hasLegacyTables() throws IOException {
-        return !LEGACY.legacyTables().isEmpty() || !LEGACY_IPV6.legacyTables().isEmpty();
-    }
-
     /// The names of this family's legacy tables. The file comes from the module `ip_tables` or
     /// `ip6_tables`.
     List<String> legacyTables() throws IOException {

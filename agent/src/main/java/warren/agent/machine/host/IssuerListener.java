@@ -49,14 +49,10 @@ final class IssuerListener {
                 throw e;
             }
         } finally {
-            chosen = closeAllExcept(issuer.get());
+            chosen = issuer.get();
+            open.stream().filter(it -> !it.equals(chosen)).forEach(JoinListener::close);
         }
         return chosen == null ? null : new TcpJoinConnection(chosen);
-    }
-
-    private @Nullable Socket closeAllExcept(@Nullable Socket kept) {
-        open.stream().filter(it -> !it.equals(kept)).forEach(JoinListener::close);
-        return kept;
     }
 
     private void acceptOne() throws IOException {
