@@ -124,7 +124,7 @@ final class DataPlane implements Feature {
         publisher = new RecordPublisher(core, trusted, containers);
         networks = new NetworkStep(core);
         reconciler = newReconciler(containerStep);
-        attachments = new Attachments(core, containerStep, reconciler, access);
+        attachments = new Attachments(core, containerStep, reconciler, access, names);
         core.socket().subscribe(reconciler::receive);
         gossip.names().onChange(reconciler::namesChanged);
         gossip.networks().onChange(this::wake);

@@ -31,6 +31,7 @@ import warren.agent.membership.map.LocalNetworks;
 import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.AccessControl;
+import warren.agent.naming.names.Names;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
@@ -72,15 +73,21 @@ public final class Attachments implements AddressPool, Feature {
     private final Containers containers;
     private final Reconciler reconciler;
     private final AccessControl access;
+    private final Names dns;
 
     public Attachments(
-            NodeCore core, ContainerStep step, Reconciler reconciler, AccessControl access) {
+            NodeCore core,
+            ContainerStep step,
+            Reconciler reconciler,
+            AccessControl access,
+            Names dns) {
         this.host = core.host();
         this.map = core.map();
         this.step = step;
         this.containers = step.containers();
         this.reconciler = reconciler;
         this.access = access;
+        this.dns = dns;
     }
 
     @Override
@@ -144,9 +151,9 @@ public final class Attachments implements AddressPool, Feature {
         }
         boolean dead = owner.state() == MemberState.DEAD;
         if (!dead) {
-            host.await(() -> step.nameOf(address) == null, POLL_NANOS, AddressPlan.SETTLE_NANOS);
+            host.await(() -> dns.nameOf(address) == null, POLL_NANOS, AddressPlan.SETTLE_NANOS);
         }
-        String user = step.nameOf(address);
+        String user = dns.nameOf(address);
         if (user != null) {
             throw RefusedException.of(
                     address + " is in use on node " + owner.record().name() + " by " + user,
@@ -503,7 +510,7 @@ public final class Attachments implements AddressPool, Feature {
         reconciler.runEvenIfLate(
                 () -> {
                     boolean _ = call(() -> containers.detach(name));
-                    step.publishNames();
+                    dns.publish();
                     reconciler.wake();
                 });
     }

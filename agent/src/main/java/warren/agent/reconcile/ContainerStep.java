@@ -7,7 +7,6 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.AddressUse;
 import warren.agent.machine.container.ContainerNames;
@@ -23,7 +22,7 @@ import warren.linux.route.Link;
 import warren.net.IpAddress;
 
 /// Keeps the map's containers and addresses current, and applies the map's MTU to the containers.
-/// Confined to the reconcile loop, except for [#setNames] and [#nameOf].
+/// Confined to the reconcile loop, except for [#setNames].
 public final class ContainerStep {
     private static final Logger LOG = System.getLogger(ContainerStep.class.getName());
 
@@ -44,11 +43,6 @@ public final class ContainerStep {
         return containers;
     }
 
-    /// The name that an address's owner publishes for it; null if there is none. Thread-safe.
-    public @Nullable String nameOf(IpAddress address) {
-        return names.nameOf(address);
-    }
-
     public void publish() {
         AddressUse use =
                 new AddressUse(containers.allocations(), containers.hostAddress(), conflicts);
@@ -60,14 +54,9 @@ public final class ContainerStep {
         boolean changed = containers.setNames(next);
         if (changed) {
             map.update(local -> local.withContainers(containers.all()));
-            publishNames();
+            names.publish();
         }
         return changed;
-    }
-
-    /// Updates DNS from the map at once, without the work of a pass.
-    public void publishNames() {
-        names.publish();
     }
 
     void serveDns() {

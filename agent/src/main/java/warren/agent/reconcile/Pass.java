@@ -159,7 +159,7 @@ public final class Pass {
             }
             Snapshot links = routes.apply(applied, tunnel.index, found);
             fastPath.apply(applied, links, tunnel.index, failClosed.attached());
-            peers.routed(applied);
+            peers.paths().routed(applied);
         } else if (attached != null) {
             routes.add(planned, attached);
         }

@@ -72,9 +72,4 @@ public record PeerStep(
         paths.observe(state);
         state.destroy();
     }
-
-    /// See [PathLoop#routed].
-    void routed(NetworkMap applied) {
-        paths.routed(applied);
-    }
 }

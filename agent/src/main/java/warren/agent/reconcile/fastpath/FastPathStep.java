@@ -72,7 +72,7 @@ public final class FastPathStep implements Feature {
     private final Kernel kernel;
     private final FastPathMode mode;
     private final ClusterDescriptor cluster;
-    private final TrackedConnections connections;
+
     private final ConntrackHandover conntrack;
     private final FastPathVeto vetoes;
 
@@ -99,9 +99,9 @@ public final class FastPathStep implements Feature {
         this.mode = mode;
         List<IpPrefix> overlay =
                 List.of(cluster.network().prefix(), NodeAddress.containers(cluster.id()));
-        this.connections = new TrackedConnections(overlay);
+
         this.vetoes = new FastPathVeto(mode, kernel, overlay);
-        this.conntrack = new ConntrackHandover(connections);
+        this.conntrack = new ConntrackHandover(new TrackedConnections(overlay));
         this.status = inactive("the agent is starting");
     }
 
