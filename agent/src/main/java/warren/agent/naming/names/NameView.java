@@ -6,15 +6,7 @@ import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
 
 /// Looks up names as one DNS client would, for diagnostics. Thread-safe.
-public final class NameView {
-    private final NameTable table;
-    private final Scope scope;
-
-    NameView(NameTable table, Scope scope) {
-        this.table = table;
-        this.scope = scope;
-    }
-
+public record NameView(NameTable table, Scope scope) {
     /// The containers and devices with this name, including those that are unready or unreachable.
     public List<IpAddress> replicas(String name) {
         return Zone.containers(NamedAddress.ofTitle(name), table, scope, Selection.EVERY);

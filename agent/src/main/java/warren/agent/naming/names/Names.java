@@ -244,7 +244,7 @@ public final class Names implements AutoCloseable, Feature {
 
     /// The name for which a container on this node has a stable address; null if there is none.
     public @Nullable String stableName(IpAddress address) {
-        String service = stable.given().nameOf(address);
+        String service = stable.givenName(address);
         return service == null ? null : service + StableResolver.SUFFIX;
     }
 
@@ -259,7 +259,7 @@ public final class Names implements AutoCloseable, Feature {
     /// Null unless the name is `NAME.vip.warren.internal`, and the container has looked it up.
     public @Nullable IpAddress stableAddress(Container client, String name) {
         String service = stableService(name);
-        return service == null ? null : stable.given().addressOf(client, service);
+        return service == null ? null : stable.givenAddress(client, service);
     }
 
     /// Whether a container, device or node on that network has the name.

@@ -109,9 +109,24 @@ public final class StableAddresses implements AutoCloseable {
         loop.offer(() -> loop.dueBy(host.nanoTime()));
     }
 
-    /// The stable addresses that this node's containers have been given.
-    public GivenAddresses given() {
-        return new GivenAddresses(file.entries());
+    /// The service for which any container has been given this address; null if there is none.
+    public @Nullable String givenName(IpAddress address) {
+        return file.entries().stream()
+                .flatMap(it -> it.names().entrySet().stream())
+                .filter(it -> it.getValue().address().equals(address))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Null unless the container has asked for this service.
+    public @Nullable IpAddress givenAddress(Container client, String name) {
+        return file.entries().stream()
+                .filter(it -> it.paths().contains(client.netns()))
+                .flatMap(it -> Stream.ofNullable(it.names().get(name)))
+                .map(StableFile.Rule::address)
+                .findFirst()
+                .orElse(null);
     }
 
     public List<Diagnosis> problems() {
