@@ -218,7 +218,11 @@ class TwoAgentsTest {
         NodeRecord record = NodeRecord.sign(content, impostor, token.cluster());
         JoinDialer dialer =
                 new JoinDialer(
-                        new LinuxHost(new FakeTunnel()), token.cluster(), token.secret(), impostor);
+                        new LinuxHost(new FakeTunnel()),
+                        token.cluster(),
+                        token.secret(),
+                        impostor,
+                        _ -> null);
         try (NetworkNamespace outside = NetworkNamespace.open(outsider.machine().network())) {
             JoinDialer.Welcome _ =
                     outside.run(() -> dialer.join(JoinAddress.tcp(token.seeds()), _ -> record));

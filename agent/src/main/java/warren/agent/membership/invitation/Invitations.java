@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.host.Host;
+import warren.agent.machine.metrics.Metric;
 import warren.agent.machine.metrics.Scrape;
 import warren.agent.membership.feature.Check;
 import warren.agent.membership.feature.Feature;
@@ -42,6 +43,22 @@ import warren.control.Routes;
 /// Issues invitations and decides who may redeem them. One lock serialises all decisions.
 public final class Invitations implements InvitationIssuer, Feature {
     private static final Logger LOG = System.getLogger(Invitations.class.getName());
+
+    private static final Metric EXPIRY_SECONDS =
+            Metric.of(
+                    "warren_invitation_expiry_seconds",
+                    "Unix time at which the open invitation expires",
+                    "id");
+    private static final Metric USES =
+            Metric.of(
+                    "warren_invitation_uses",
+                    "Nodes that the open invitation admits in total",
+                    "id");
+    private static final Metric REMAINING_USES =
+            Metric.of(
+                    "warren_invitation_remaining_uses",
+                    "Nodes that the open invitation can still admit",
+                    "id");
 
     /// Time servers may step the clock back by this much without suspending invitations.
     private static final long CLOCK_TOLERANCE_SECONDS = 60;
@@ -199,7 +216,14 @@ public final class Invitations implements InvitationIssuer, Feature {
     }
 
     private synchronized void addMetrics(Scrape scrape) {
-        InvitationMetrics.add(table.entries(), scrape);
+        for (IssuedInvitation entry : table.entries()) {
+            if (entry.denial() == null) {
+                String id = entry.id().toString();
+                scrape.add(EXPIRY_SECONDS, entry.expires(), id);
+                scrape.add(USES, entry.uses(), id);
+                scrape.add(REMAINING_USES, entry.remainingUses(), id);
+            }
+        }
         refused.addMetrics(scrape);
     }
 

@@ -39,10 +39,6 @@ public record JoinDialer(
         this(host, cluster, secret, identity, objection, null);
     }
 
-    public JoinDialer(Host host, ClusterId cluster, ClusterSecret secret, Identity identity) {
-        this(host, cluster, secret, identity, _ -> null);
-    }
-
     /// A member's answer, and where it was reached.
     ///
     /// @param responder see [JoinAddress.Target#address]

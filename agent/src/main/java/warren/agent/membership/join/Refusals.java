@@ -14,12 +14,10 @@ import warren.agent.machine.host.Host;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.member.MembersView;
 import warren.agent.membership.member.PeerEpochs;
-import warren.cluster.join.JoinFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epochs;
 import warren.control.Diagnosis;
 import warren.control.NodeRef;
@@ -41,15 +39,10 @@ final class Refusals {
     private final Map<NodeId, Unauthenticated> unauthenticated = new ConcurrentHashMap<>();
     private final Denials denials;
 
-    Refusals(Host host, GossipLoop gossip) {
+    Refusals(Host host, GossipLoop gossip, Denials denials) {
         this.host = host;
         this.gossip = gossip;
-        this.denials = new Denials(host, gossip);
-    }
-
-    /// See [Denials#add].
-    void denied(JoinFailure reason, ClusterSecret under, @Nullable NodeRecord sender) {
-        denials.add(reason, under, sender);
+        this.denials = denials;
     }
 
     /// Records an authenticated refusal: sealed, or received through the tunnel or with an epoch
@@ -80,10 +73,6 @@ final class Refusals {
         authenticated.remove(member);
         unauthenticated.remove(member);
         gossip.peerEpochs().remove(member);
-    }
-
-    boolean isDenied() {
-        return denials.believed() != null || denials.doubted() != null;
     }
 
     boolean isRefusedWithin(long nanos, NodeId member) {

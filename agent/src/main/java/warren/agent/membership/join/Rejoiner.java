@@ -64,6 +64,7 @@ public final class Rejoiner {
     /// Several at a time, so that one that does not answer does not block the others.
     private final Set<NodeId> fetching = ConcurrentHashMap.newKeySet();
 
+    private final Denials denials;
     private final Refusals refusals;
 
     public Rejoiner(Host host, SavedNode node, GossipLoop gossip, WelcomeHandler handler) {
@@ -71,7 +72,8 @@ public final class Rejoiner {
         this.node = node;
         this.gossip = gossip;
         this.handler = handler;
-        this.refusals = new Refusals(host, gossip);
+        this.denials = new Denials(host, gossip);
+        this.refusals = new Refusals(host, gossip, denials);
     }
 
     /// Why this node is no longer a member, and what to do; null while it is one.
@@ -81,7 +83,7 @@ public final class Rejoiner {
 
     /// Whether a member has denied this node, even if that is not yet an [#exclusion].
     public boolean isDenied() {
-        return refusals.isDenied();
+        return denials.believed() != null || denials.doubted() != null;
     }
 
     /// Refuses what only a member may do. An evicted node must not rotate the secret, for example.
@@ -271,7 +273,7 @@ public final class Rejoiner {
             } catch (JoinDialer.NotJoinedException e) {
                 JoinFailure reason = e.reason();
                 if (reason != null && isDenial(e)) {
-                    refusals.denied(reason, secret, responder);
+                    denials.add(reason, secret, responder);
                 }
                 if (reason != JoinFailure.WRONG_SECRET || i == secrets.size() - 1) {
                     throw e;

@@ -30,17 +30,13 @@ final class ClaimIndex {
     private final AddressOwners owners;
     private final Map<NodeId, Prefixes> byNode = new HashMap<>();
 
-    private ClaimIndex(ClusterDescriptor descriptor, MembersView view) {
+    ClaimIndex(ClusterDescriptor descriptor, MembersView view) {
         NodeRecord own = view.own();
         this.cluster = descriptor.id();
         this.owners = AddressOwners.of(descriptor.network(), own.id(), claims(own), view.members());
         for (Member member : view.members()) {
             byNode.put(member.id(), derive(member.record()));
         }
-    }
-
-    static ClaimIndex of(ClusterDescriptor cluster, MembersView view) {
-        return new ClaimIndex(cluster, view);
     }
 
     /// Whether the index of one view is also that of the other.

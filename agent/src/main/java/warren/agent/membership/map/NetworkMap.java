@@ -63,7 +63,7 @@ public final class NetworkMap {
 
     public static NetworkMap of(
             ClusterDescriptor cluster, MembersView view, PathSnapshot paths, LocalState local) {
-        return new NetworkMap(cluster, index(view, ClaimIndex.of(cluster, view)), paths, local);
+        return new NetworkMap(cluster, index(view, new ClaimIndex(cluster, view)), paths, local);
     }
 
     /// The same as [#of]. Most changes of members leave their claims as they are.
@@ -71,7 +71,7 @@ public final class NetworkMap {
         ClaimIndex claims =
                 ClaimIndex.haveSameClaims(index.view, view)
                         ? index.claims
-                        : ClaimIndex.of(cluster, view);
+                        : new ClaimIndex(cluster, view);
         return new NetworkMap(cluster, index(view, claims), nextPaths, nextLocal);
     }
 

@@ -26,11 +26,7 @@ public final class NodeLookup {
     private NodeLookup() {}
 
     /// Tolerates quotes, the DNS domain and case, but an exact match wins.
-    public static Member find(String wanted, MembersView view) throws RefusedException {
-        return required(wanted, matchAnySpelling(wanted, view));
-    }
-
-    private static @Nullable Member matchAnySpelling(String wanted, MembersView view)
+    static @Nullable Member matchAnySpelling(String wanted, MembersView view)
             throws RefusedException {
         for (String spelling : NameText.spellings(wanted)) {
             Member found = match(spelling, view, String::equals);
@@ -67,7 +63,7 @@ public final class NodeLookup {
                 .orElse(null);
     }
 
-    /// Like [#find], but repeating the eviction of `Web` must not remove `web`.
+    /// Uses [#matchAnySpelling], but repeating the eviction of `Web` must not remove `web`.
     public static Member findToRemove(String wanted, GossipLoop gossip) throws RefusedException {
         return required(wanted, matchToRemove(wanted, gossip));
     }

@@ -200,7 +200,7 @@ public final class WebSocketService implements WebSockets, Feature {
     /// Whether an entry point should be running. An ephemeral or forgotten one may be gone, which
     /// is worth reporting only if this node reaches no other member.
     private static boolean isExpected(NodeId entryPoint, MembersView view) {
-        return view.alive().isEmpty()
+        return view.isAlone()
                 || view.listed().stream()
                         .anyMatch(it -> it.id().equals(entryPoint) && !it.isAbsentEphemeral());
     }

@@ -120,7 +120,12 @@ class JoinBurstTest {
         for (int i = 0; i < 20; i++) {
             SavedNode node = TestNodes.node("n" + i, 2 + i);
             JoinDialer.Welcome _ =
-                    new JoinDialer(host, TestNodes.CLUSTER, TestNodes.secret(), node.identity())
+                    new JoinDialer(
+                                    host,
+                                    TestNodes.CLUSTER,
+                                    TestNodes.secret(),
+                                    node.identity(),
+                                    _ -> null)
                             .join(JoinAddress.tcp(List.of(running.seed())), _ -> node.own());
         }
     }
@@ -147,7 +152,7 @@ class JoinBurstTest {
         StateDirectory state = StateDirectory.open(directory.resolve(node.own().name()));
         ClusterSecret secret =
                 new Redeemer(host, state, invitation(OPEN)).redeem(seeds, _ -> null).secret();
-        return new JoinDialer(host, TestNodes.CLUSTER, secret, node.identity())
+        return new JoinDialer(host, TestNodes.CLUSTER, secret, node.identity(), _ -> null)
                 .joinPatiently(seeds, _ -> node.own());
     }
 

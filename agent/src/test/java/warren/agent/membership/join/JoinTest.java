@@ -129,7 +129,8 @@ class JoinTest {
                         host,
                         TestNodes.CLUSTER,
                         ClusterSecret.random(new Random(5)),
-                        joiner.identity());
+                        joiner.identity(),
+                        _ -> null);
         JoinDialer.NotJoinedException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
@@ -323,7 +324,8 @@ class JoinTest {
     }
 
     private JoinDialer dialer(SavedNode node) {
-        return new JoinDialer(host, TestNodes.CLUSTER, TestNodes.secret(), node.identity());
+        return new JoinDialer(
+                host, TestNodes.CLUSTER, TestNodes.secret(), node.identity(), _ -> null);
     }
 
     /// @param isMember whether the answering member still belongs to the cluster

@@ -24,22 +24,22 @@ class NodeLookupTest {
     @Test
     void toleratesOtherSpellingsButPrefersAnExactMatch() throws Exception {
         for (String wanted : List.of("A", "a.", "A.Warren.Internal.", "“a”", "\u200Ba\u00A0\r")) {
-            assertEquals(a, NodeLookup.find(wanted, view));
+            assertEquals(a, find(wanted, view));
         }
         Member[] similar = {member("web", 5), member("Web", 6), member("web.warren.internal", 7)};
         for (Member each : similar) {
-            assertEquals(each, NodeLookup.find(each.record().name(), view(similar)));
+            assertEquals(each, find(each.record().name(), view(similar)));
         }
-        assertThrows(RefusedException.class, () -> NodeLookup.find("WEB", view(similar)));
+        assertThrows(RefusedException.class, () -> find("WEB", view(similar)));
         assertEquals("that is the local node", refusal("OWN.", view));
     }
 
     @Test
     void findsANodeByNameIdOrIdPrefix() throws Exception {
         for (String wanted : List.of("a", a.id().toString(), a.id().toString().substring(0, 6))) {
-            assertEquals(a, NodeLookup.find(wanted, view));
+            assertEquals(a, find(wanted, view));
         }
-        assertEquals(other, NodeLookup.find(other.id().toString(), view));
+        assertEquals(other, find(other.id().toString(), view));
     }
 
     @Test
@@ -70,9 +70,7 @@ class NodeLookupTest {
     }
 
     private static String refusal(String wanted, MembersView view) {
-        return assertThrows(RefusedException.class, () -> NodeLookup.find(wanted, view))
-                .problem()
-                .cause();
+        return assertThrows(RefusedException.class, () -> find(wanted, view)).problem().cause();
     }
 
     private MembersView view(Member... members) {
@@ -83,5 +81,9 @@ class NodeLookupTest {
         var record = TestNodes.node(name, seed).own();
         return new Member(
                 record, NodeAddress.of(TestNodes.CLUSTER, record.id()), MemberState.ALIVE, 0);
+    }
+
+    private static Member find(String wanted, MembersView view) throws RefusedException {
+        return NodeLookup.required(wanted, NodeLookup.matchAnySpelling(wanted, view));
     }
 }
