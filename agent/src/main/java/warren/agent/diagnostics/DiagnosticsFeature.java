@@ -24,6 +24,7 @@ import warren.agent.diagnostics.why.observe.EndInspector;
 import warren.agent.diagnostics.why.observe.Observer;
 import warren.agent.diagnostics.why.observe.PortChecks;
 import warren.agent.diagnostics.why.observe.PortInspector;
+import warren.agent.diagnostics.why.resolve.ConnectionPlanner;
 import warren.agent.diagnostics.why.resolve.ConnectionResolver;
 import warren.agent.diagnostics.why.resolve.Placements;
 import warren.agent.diagnostics.why.resolve.TargetResolver;
@@ -88,14 +89,13 @@ public final class DiagnosticsFeature implements Feature {
         this.ruleList = new RuleList(host, map, names, client);
         this.invitations = new CancelledInvitations(client, cancelledInvitations);
         EndInspector inspector = new EndInspector(host, map, paths, hostChecks, devices);
+        var planner = new ConnectionPlanner(map, names, targets, client);
         var placements = new Placements(client, targets, docker::placement);
-        PeerTester tester =
-                new PeerTester(
-                        core, paths, client, core.config().tunnelPort(), core.host().instant());
+        PeerTester tester = new PeerTester(core, paths, client, host.instant());
         this.health = new HealthAssessor(core, paths, hostChecks, tester);
         this.explainer =
                 new Explainer(
-                        new ConnectionResolver(map, names, targets, client, docker::resolverFiles),
+                        new ConnectionResolver(map, names, targets, planner, docker::resolverFiles),
                         placements,
                         new Observer(host, map, report, inspector, client, tester, health, ports));
         this.ping = new PathPing(host, map, report, client, targets);

@@ -65,10 +65,7 @@ final class ClockWatch implements Feature {
     @Nullable Diagnosis problem() {
         long latest = latestSeconds;
         long behind = latest - host.instant().getEpochSecond();
-        if (behind <= TOLERATED_SECONDS) {
-            return null;
-        }
-        return behind(behind, Instant.ofEpochSecond(latest));
+        return behind <= TOLERATED_SECONDS ? null : behind(behind, Instant.ofEpochSecond(latest));
     }
 
     private static String formatDuration(long seconds) {

@@ -22,7 +22,9 @@ import warren.net.IpAddress;
 ///
 /// The first [Cause] that occurred gives the summary. The main remedy of each relevant cause comes
 /// before any alternative.
-final class JoinCause {
+///
+/// @param dials sorted by cause
+record JoinCause(List<FailedDial> dials, Credential credential) {
 
     private static final Remedy NEW_INVITATION =
             Remedy.of("join with a new invitation from `warren invite` on a member");
@@ -62,14 +64,6 @@ final class JoinCause {
                             "use the same file as `warren init --secret-file` did on the first host"),
                     Remedy.of(
                             "if the cluster has rotated its secret, join with an invitation from `warren invite` on a member"));
-
-    private final List<FailedDial> dials;
-    private final Credential credential;
-
-    private JoinCause(List<FailedDial> dials, Credential credential) {
-        this.dials = dials;
-        this.credential = credential;
-    }
 
     /// @param own this host's underlay addresses
     static RefusedException explain(

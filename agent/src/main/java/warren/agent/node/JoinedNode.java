@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.AgentConfig;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.SavedNode;
+import warren.agent.engine.cni.CniEngine;
 import warren.agent.machine.container.Attacher;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.host.AgentSocket;
@@ -201,7 +202,7 @@ final class JoinedNode implements AutoCloseable {
             throw unsavable.refusal();
         }
         components.docker.leave(force);
-        components.cni.leave();
+        CniEngine.uninstall(core.files());
         components.dataPlane.attachments.detachAll(attached.stream().map(Container::name).toList());
         components.secretRotator.stop();
         components.joins.secretFile.stop();

@@ -381,12 +381,11 @@ final class NodeMaker {
         return content;
     }
 
+    /// Defaults to the host's name; characters that a node's name may not contain are replaced.
     private static String name(@Nullable String wanted) throws IOException {
-        return wanted != null ? wanted : hostName();
-    }
-
-    /// The host's name; characters that a node's name may not contain are replaced.
-    private static String hostName() throws IOException {
+        if (wanted != null) {
+            return wanted;
+        }
         String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         String clean =
                 host.replaceAll("[^A-Za-z0-9._-]", "-")

@@ -11,6 +11,7 @@ import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.doctor.DoctorReport;
 import warren.agent.machine.firewall.PacketFilter;
 import warren.agent.machine.host.Host;
+import warren.agent.machine.host.Loop;
 import warren.agent.machine.kernel.HostNetwork;
 import warren.agent.machine.kernel.Kernel;
 import warren.agent.machine.kernel.Snapshot;
@@ -20,9 +21,6 @@ import warren.net.IpAddress;
 
 /// `warren doctor` on a host where no node runs.
 record Preflight(Host host, AgentConfig config, HostResources resources) {
-    private interface PortTest {
-        void run() throws IOException;
-    }
 
     /// @param known what `status` reports
     DoctorResult run(List<Diagnosis> known) throws IOException {
@@ -33,9 +31,9 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
             report.testNftables(filter);
             report.add(wireguard());
             Snapshot snapshot = kernel.snapshot();
-            PortTest tunnel = () -> resources.refuseTakenTunnelPort(snapshot);
+            Loop.Task tunnel = () -> resources.refuseTakenTunnelPort(snapshot);
             port(report, ProblemCode.TUNNEL_PORT_IN_USE, "UDP " + config.tunnelPort(), tunnel);
-            PortTest join = () -> host.refuseTakenJoinPort(config.joinPort());
+            Loop.Task join = () -> host.refuseTakenJoinPort(config.joinPort());
             // A running join has tested the port, and may listen on it.
             if (!ProblemCode.JOIN_RUNNING.isIn(known)) {
                 port(report, ProblemCode.JOIN_PORT_IN_USE, "TCP " + config.joinPort(), join);
@@ -64,7 +62,7 @@ record Preflight(Host host, AgentConfig config, HostResources resources) {
         return CheckResult.of("endpoint", summary, addresses.isEmpty() ? noEndpoint() : null);
     }
 
-    private static void port(DoctorReport report, ProblemCode code, String about, PortTest test) {
+    private static void port(DoctorReport report, ProblemCode code, String about, Loop.Task test) {
         try {
             test.run();
             report.add(CheckResult.passed(about, "no other program uses the port"));

@@ -74,15 +74,11 @@ public record EntryPointCheck(Host host, DiagnosticClient client, ProxySettings 
         String cause = summary + " (" + failure.getMessage() + ")";
         List<Remedy> remedies = EntryDialing.remedies(List.of(failure));
         if (CONCLUSIVE.contains(failure.kind())) {
-            return CheckResult.of(
-                    ABOUT,
-                    "",
-                    new Diagnosis(
-                            ProblemCode.WEBSOCKET_FAILED.label(),
-                            summary,
-                            List.of(String.valueOf(failure.getMessage())),
-                            remedies,
-                            null));
+            Diagnosis problem =
+                    ProblemCode.WEBSOCKET_FAILED
+                            .of(summary)
+                            .because(String.valueOf(failure.getMessage()));
+            return CheckResult.of(ABOUT, "", problem.withRemedies(remedies));
         }
         if (elapsed.compareTo(SLOW_ATTEMPT) >= 0) {
             cause +=

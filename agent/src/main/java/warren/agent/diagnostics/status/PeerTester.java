@@ -49,8 +49,7 @@ import warren.paths.SelectedPath;
 /// and longer if its path may be slow (see [DiagnosticClient#timeout]).
 ///
 /// @param started when this agent began to watch the tunnel's counters
-public record PeerTester(
-        NodeCore core, PathLoop paths, DiagnosticClient client, int tunnelPort, Instant started) {
+public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client, Instant started) {
     /// If the peer's agent answers within this time, the other tests are skipped.
     private static final Duration QUICK = Duration.ofMillis(200);
 
@@ -226,7 +225,7 @@ public record PeerTester(
                 silentPeer,
                 core.host().instant(),
                 handle(peer),
-                endpoints.isEmpty() ? tunnelPort : endpoints.getFirst().port(),
+                endpoints.isEmpty() ? core.config().tunnelPort() : endpoints.getFirst().port(),
                 tests.facts,
                 tests.route == null && noSign ? tests.detour : tests.route,
                 core.rejoiner().explain(peer.id()),
@@ -242,16 +241,11 @@ public record PeerTester(
 
     private boolean couldRelay(Member relay, Member peer, Set<Fact> facts) {
         if (facts.contains(Fact.USES_ENTRY_POINT)) {
-            return isEntryPointInUse(relay);
+            return RestrictedNetworks.isEntryPointInUse(core.map().get(), relay);
         }
         return (facts.contains(Fact.ONLY_IPV4) || facts.contains(Fact.ONLY_IPV6))
                 ? UnderlayRoutes.hasBothVersions(relay.record().content().endpoints())
                 : peer.record().content().relays().contains(relay.id());
-    }
-
-    private boolean isEntryPointInUse(Member member) {
-        return core.map().get().path(member.id()) instanceof SelectedPath.WebSocket path
-                && path.isToEntryPoint();
     }
 
     private List<String> silentRelays(Member peer) {
@@ -314,7 +308,8 @@ public record PeerTester(
         if (!core.map().get().view().hasEntryPoint()) {
             facts.add(Fact.NO_ENTRY_POINT);
         }
-        if (answering(silentPeer.member()).stream().anyMatch(this::isEntryPointInUse)) {
+        if (answering(silentPeer.member()).stream()
+                .anyMatch(it -> RestrictedNetworks.isEntryPointInUse(core.map().get(), it))) {
             facts.add(Fact.USES_ENTRY_POINT);
         }
         // A node behind NAT advertises a private address first, and then the NAT's address.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.status;
 
-import java.util.ArrayList;
 import java.util.List;
 import warren.agent.membership.map.NetworkMap;
 import warren.cluster.node.Member;
@@ -25,14 +24,14 @@ public final class RestrictedNetworks {
 
     /// The names of the entry points that this node reaches over WebSocket.
     public static List<String> entryPointsInUse(NetworkMap map) {
-        List<String> names = new ArrayList<>();
-        for (Member peer : map.peers()) {
-            if (map.path(peer.id()) instanceof SelectedPath.WebSocket path
-                    && path.isToEntryPoint()) {
-                names.add(peer.record().name());
-            }
-        }
-        return names;
+        return map.peers().stream()
+                .filter(it -> isEntryPointInUse(map, it))
+                .map(it -> it.record().name())
+                .toList();
+    }
+
+    static boolean isEntryPointInUse(NetworkMap map, Member peer) {
+        return map.path(peer.id()) instanceof SelectedPath.WebSocket path && path.isToEntryPoint();
     }
 
     /// Whether the peer's own network may block the connection. Earlier releases do not say so in

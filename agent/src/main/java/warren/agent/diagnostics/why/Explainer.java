@@ -29,11 +29,9 @@ import warren.control.text.UserText;
 import warren.net.IpAddress;
 
 /// Answers `warren why` in three stages, each of which has a package: `resolve` finds the
-/// connections
-/// that the user means, `observe` tests them, and `decide` turns the observations into a verdict.
-/// The
-/// node of each source runs the stages for that source. Thread-safe; blocks for a few seconds if a
-/// connection fails.
+/// connections that the user means, `observe` tests them, and `decide` turns the observations into
+/// a verdict. The node of each source runs the stages for that source. Thread-safe; blocks for a
+/// few seconds if a connection fails.
 public final class Explainer {
     private static final int MAX_SOURCES = 8;
 

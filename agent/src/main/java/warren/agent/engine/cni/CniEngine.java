@@ -7,7 +7,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
@@ -45,7 +44,7 @@ public final class CniEngine implements Feature {
     public void register(Registry registry) {
         registry.addRoute(Routes.ENABLE_CNI, _ -> enable());
         registry.addRoute(Routes.DISABLE_CNI, _ -> disable());
-        registry.addFindings(Check.CONTAINERS, this::problems);
+        registry.addFinding(Check.CONTAINERS, this::problem);
         registry.addFindings(Check.CONTAINERS, network::problems);
     }
 
@@ -70,13 +69,11 @@ public final class CniEngine implements Feature {
         return network;
     }
 
-    public List<Diagnosis> problems() {
+    private @Nullable Diagnosis problem() {
         try {
-            return files.isCniEnabled()
-                    ? Stream.ofNullable(installationProblem()).toList()
-                    : List.of();
+            return files.isCniEnabled() ? installationProblem() : null;
         } catch (IOException _) { // unknown; the state directory has its own check
-            return List.of();
+            return null;
         }
     }
 
@@ -121,12 +118,8 @@ public final class CniEngine implements Feature {
         return new Outcome<>(removed, enabled);
     }
 
-    /// Call before the node leaves its cluster. Uninstalls even if containers use the network.
-    public void leave() throws IOException {
-        uninstall(files);
-    }
-
-    /// Removes the plugin and its configuration, and keeps the setting.
+    /// Removes the plugin and its configuration, even if containers use the network. Keeps the
+    /// setting.
     public static void uninstall(NodeFiles files) throws IOException {
         if (files.isCniEnabled()) {
             CniSetup _ = new CniInstallation(Path.of("/")).remove();

@@ -28,9 +28,7 @@ final class CniInstallation {
     CniInstallation(Path root) {
         this.root = root;
         this.configurations = new ConfigurationDirectory(root);
-        this.directories =
-                new PluginDirectories(
-                        root, NAME, NetworkFile.CHAINED.stream().map(Chained::plugin).toList());
+        this.directories = new PluginDirectories(root);
     }
 
     /// Installs or updates the plugin, and its configuration unless that has been edited.

@@ -191,7 +191,8 @@ final class ConfigurationDirectory {
         return LOADED.stream().anyMatch(name::endsWith);
     }
 
-    private static List<Path> list(Path directory) throws IOException {
+    /// Sorted; empty unless the path leads to a directory.
+    static List<Path> list(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
@@ -225,7 +226,7 @@ final class ConfigurationDirectory {
         return Files.exists(file, LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static String name(Path file) {
+    static String name(Path file) {
         return String.valueOf(file.getFileName());
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.cni;
 
+import static warren.agent.engine.cni.ConfigurationDirectory.list;
+import static warren.agent.engine.cni.ConfigurationDirectory.name;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -8,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The host's CNI plugin directories, and Warren's links in them.
@@ -39,21 +41,16 @@ final class PluginDirectories {
 
     private final Path root;
     private final Path primary;
-    private final String ownPlugin;
-    private final List<String> chained;
 
     /// @param root the root of the host's file system
-    /// @param chained the other plugins that Warren's network uses if they are installed
-    PluginDirectories(Path root, String ownPlugin, List<String> chained) {
+    PluginDirectories(Path root) {
         this.root = root;
         this.primary = root.resolve(PRIMARY);
-        this.ownPlugin = ownPlugin;
-        this.chained = chained;
     }
 
     /// Warren's plugin in `/opt/cni/bin`.
     Path primaryLink() {
-        return primary.resolve(ownPlugin);
+        return primary.resolve(NetworkFile.NAME);
     }
 
     /// Creates the links, or updates them.
@@ -69,9 +66,9 @@ final class PluginDirectories {
                     Files.delete(link);
                 }
             }
-            replaceLink(directory.resolve(ownPlugin), launcher);
-            for (String name : chained) {
-                Path plugin = find(name);
+            replaceLink(directory.resolve(NetworkFile.NAME), launcher);
+            for (NetworkFile.Chained next : NetworkFile.CHAINED) {
+                Path plugin = find(next.plugin());
                 if (plugin != null) {
                     share(plugin, directory);
                 }
@@ -160,26 +157,17 @@ final class PluginDirectories {
         for (Path file : list(directory)) {
             Path source =
                     Files.isSymbolicLink(file) ? Files.readSymbolicLink(file).getParent() : null;
-            if (file.endsWith(ownPlugin)) {
+            if (file.endsWith(NetworkFile.NAME)) {
                 own.add(file);
             } else if (source != null
                     && SEARCHED.stream().map(root::resolve).anyMatch(source.normalize()::equals)) {
                 (source.endsWith(MARK) ? own : unmarked).add(file);
             }
         }
-        if (own.contains(directory.resolve(ownPlugin))
-                && unmarked.stream().allMatch(link -> chained.stream().anyMatch(link::endsWith))) {
+        if (own.contains(directory.resolve(NetworkFile.NAME))
+                && unmarked.stream().allMatch(link -> NetworkFile.isChained(name(link)))) {
             own.addAll(unmarked);
         }
         return own;
-    }
-
-    private static List<Path> list(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
-        }
     }
 }

@@ -47,7 +47,7 @@ interface DockerApi {
     }
 
     /// @param what the plural of the listed objects, for the error message
-    default JsonNode list(String path, String what) throws IOException {
+    private JsonNode list(String path, String what) throws IOException {
         Response all = get(path);
         if (!all.isSuccess()) {
             throw new IOException("cannot list Docker's " + what + ": " + all.message());
@@ -55,12 +55,20 @@ interface DockerApi {
         return all.body();
     }
 
-    /// The networks that use a driver.
-    default List<JsonNode> networks(String driver) throws IOException {
-        return list("/networks", "networks")
+    /// The names or the IDs of the networks that use Warren's driver.
+    ///
+    /// @param field `Name` or `Id`
+    default List<String> warrenNetworks(String field) throws IOException {
+        return networks()
                 .valueStream()
-                .filter(network -> network.path("Driver").stringValue("").equals(driver))
+                .filter(it -> it.path("Driver").stringValue("").equals(DockerEngine.NAME))
+                .map(it -> it.path(field).stringValue(""))
                 .toList();
+    }
+
+    /// The networks of all drivers.
+    default JsonNode networks() throws IOException {
+        return list("/networks", "networks");
     }
 
     /// All containers, including those that are stopped.

@@ -96,22 +96,18 @@ public final class DockerEngine implements AutoCloseable, Feature {
         this.attachments = attachments;
         Path apiSocket = core.config().get(Settings.DOCKER_SOCKET).orElse(null);
         this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
-        this.networks = new DockerNetworks(docker, cluster, core.gossip().networks());
+        this.networks = new DockerNetworks(docker, cluster, gossip.networks());
         LeaseMatcher leases = new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT);
         this.plugin =
                 new DockerPlugin(
-                        attachments,
-                        cluster,
-                        leases,
-                        core.gossip().networks()::isInternal,
-                        background);
+                        attachments, cluster, leases, gossip.networks()::isInternal, background);
     }
 
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.ENABLE_DOCKER, _ -> enable());
         registry.addRoute(Routes.DISABLE_DOCKER, _ -> disable());
-        registry.addFindings(Check.CONTAINERS, () -> markerProblems(attachments.all()));
+        registry.addFindings(Check.CONTAINERS, this::markerProblems);
         registry.addFindings(Check.CONTAINERS, this::unknownNetworks);
         registry.addFindings(Check.CONTAINERS, this::problems);
         registry.addFindings(Check.CONTAINERS, this::ruleProblems);
@@ -231,10 +227,10 @@ public final class DockerEngine implements AutoCloseable, Feature {
 
     /// Without its marker file the Docker driver is not served. Docker's containers stay connected,
     /// but cannot be restarted.
-    public List<Diagnosis> markerProblems(List<Container> attached) {
+    private List<Diagnosis> markerProblems() {
         Path marker = files.directory().path(NodeFiles.DOCKER);
         // Only Docker attaches containers without identifying their namespace.
-        if (attached.stream().noneMatch(it -> it.isDocker()) || Files.exists(marker)) {
+        if (attachments.all().stream().noneMatch(Container::isDocker) || Files.exists(marker)) {
             return List.of();
         }
         return List.of(DockerProblems.markerMissing(marker));
@@ -298,7 +294,8 @@ public final class DockerEngine implements AutoCloseable, Feature {
                         }
                     }
                 });
-        return new Outcome<>(description(), hasChanged(before));
+        return new Outcome<>(
+                new DockerNetwork(NAME, cluster.network().toString()), hasChanged(before));
     }
 
     /// What enabling and disabling can change.
@@ -346,10 +343,6 @@ public final class DockerEngine implements AutoCloseable, Feature {
         } finally {
             lock.unlock();
         }
-    }
-
-    private DockerNetwork description() {
-        return new DockerNetwork(NAME, cluster.network().toString());
     }
 
     private void serve() throws IOException {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import warren.agent.membership.member.NetworkReplica;
 import warren.cluster.node.ClusterDescriptor;
@@ -102,9 +101,7 @@ final class DockerNetworks {
 
     /// The IDs of Warren's networks in Docker.
     Set<String> ids() throws IOException {
-        return docker.networks(NAME).stream()
-                .map(network -> network.path("Id").stringValue(""))
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+        return new LinkedHashSet<>(docker.warrenNetworks("Id"));
     }
 
     /// Inspects the default network. The status is 404 if it does not exist.

@@ -76,7 +76,7 @@ record DockerPlacements(
         }
         try {
             return placement.withExternal(
-                    docker.list("/networks", "networks")
+                    docker.networks()
                             .valueStream()
                             .filter(
                                     it ->
@@ -121,10 +121,7 @@ record DockerPlacements(
     /// other aliases need an inspection, which Docker delays while it starts that container.
     private Optional<JsonNode> findByAlias(List<JsonNode> exited, Predicate<String> isWanted)
             throws IOException {
-        List<String> networks =
-                docker.networks(DockerEngine.NAME).stream()
-                        .map(it -> it.path("Name").stringValue(""))
-                        .toList();
+        List<String> networks = docker.warrenNetworks("Name");
         List<JsonNode> candidates =
                 exited.stream()
                         .filter(it -> endpoints(it, networks).findAny().isPresent())

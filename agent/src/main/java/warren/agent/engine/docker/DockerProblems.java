@@ -7,7 +7,6 @@ import warren.agent.base.problem.ProblemCode;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.control.Diagnosis;
 import warren.control.RefusedException;
-import warren.control.Remedy;
 import warren.net.IpPrefix;
 
 /// The texts of problems with Docker's daemon, its networks and its containers' access rules.
@@ -105,12 +104,9 @@ final class DockerProblems {
                 ProblemCode.DOCKER_NETWORK_FAILED
                         .of("cannot update Warren's networks in Docker")
                         .because(reason.summary());
-        for (Remedy remedy : reason.remedies()) {
-            problem = problem.fix(remedy);
-        }
         return reason.remedies().isEmpty()
                 ? problem.fix("correct that error, and enable Docker again", ENABLE)
-                : problem;
+                : problem.withRemedies(reason.remedies());
     }
 
     static RefusedException otherDriver(String network) {

@@ -249,20 +249,17 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
 
     private void resync(long nowNanos) throws IOException {
         JsonNode listed = docker.containers();
-        inventory.resync(
-                listed.valueStream()
-                        .filter(DockerWatch::isRelevant)
-                        .map(it -> it.path("Id").stringValue(""))
-                        .collect(Collectors.toSet()));
-        kept.retain(
-                listed.valueStream()
-                        .map(it -> it.path("Id").stringValue(""))
-                        .collect(Collectors.toSet()));
+        inventory.resync(ids(listed.valueStream().filter(DockerWatch::isRelevant)));
+        kept.retain(ids(listed.valueStream()));
         resyncNow = false;
         resyncNanos = nowNanos;
         consistentNanos = nowNanos;
         networksDue = true;
         recovery.run(listed, nowNanos);
+    }
+
+    private static Set<String> ids(Stream<JsonNode> containers) {
+        return containers.map(it -> it.path("Id").stringValue("")).collect(Collectors.toSet());
     }
 
     /// Sidecars, and containers on the host's network or the default bridge, have no endpoint. A

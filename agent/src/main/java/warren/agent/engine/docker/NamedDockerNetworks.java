@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.cluster.network.NetworkEntry.Definition;
@@ -28,8 +27,7 @@ record NamedDockerNetworks(DockerApi docker, OverlayNetwork overlay) {
 
     /// The networks of all drivers.
     List<LocalNetwork> list() throws IOException {
-        JsonNode all = docker.list("/networks", "networks");
-        return all.valueStream().map(json -> LocalNetwork.of(json, overlay)).toList();
+        return docker.networks().valueStream().map(json -> LocalNetwork.of(json, overlay)).toList();
     }
 
     /// A problem with one network does not hold up the others.
@@ -91,9 +89,8 @@ record NamedDockerNetworks(DockerApi docker, OverlayNetwork overlay) {
         ObjectNode ipam = request.putObject("IPAM").put("Driver", DockerEngine.NAME);
         ipam.putArray("Config").addObject().put("Subnet", network.prefix(overlay).toString());
         DockerApi.Response created = docker.request("POST", "/networks/create", request.toString());
-        if (created.isSuccess()) {
-            return null;
-        }
-        return DockerProblems.cannotCreate(network.name(), created.message());
+        return created.isSuccess()
+                ? null
+                : DockerProblems.cannotCreate(network.name(), created.message());
     }
 }

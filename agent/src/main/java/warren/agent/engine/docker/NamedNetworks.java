@@ -171,10 +171,9 @@ public final class NamedNetworks implements Feature {
 
     private @Nullable Diagnosis conflict(Definition network) {
         Definition owner = replica.table().conflict(network);
-        if (owner == null) {
-            return null;
-        }
-        return DockerProblems.disabled(network, owner.name(), network.prefix(overlay));
+        return owner == null
+                ? null
+                : DockerProblems.disabled(network, owner.name(), network.prefix(overlay));
     }
 
     private NetworkReport.Network describe(Definition network) {

@@ -67,9 +67,7 @@ public record Observer(
     /// @param thorough whether to inspect both ends even if the connection works
     public Observation test(Connection connection, boolean thorough) throws IOException {
         Member peer = connection.to().node();
-        var tester =
-                new ConnectionTester(
-                        host, client, connection, container(connection.from()), TEST_LIMIT);
+        ConnectionTester tester = testerOf(connection);
         long startNanos = host.nanoTime();
         boolean wasDown = isDown(peer);
         Facts first = firstAttempt(tester, thorough);
@@ -107,17 +105,16 @@ public record Observer(
         if (!working.hasPort() || working.isUdp()) {
             return null;
         }
-        var tester =
-                new ConnectionTester(
-                        host,
-                        client,
-                        working.through(stable),
-                        container(working.from()),
-                        TEST_LIMIT);
-        Reply reply = tester.attempt(working.ports().first(), LONG_TIMEOUT);
+        Reply reply =
+                testerOf(working.through(stable)).attempt(working.ports().first(), LONG_TIMEOUT);
         return reply.is(Reply.Kind.ANSWERED) || reply.is(Reply.Kind.NOT_TRIED)
                 ? null
                 : ConnectionProblems.stableAddressBlocked(working.from(), stable);
+    }
+
+    private ConnectionTester testerOf(Connection connection) {
+        return new ConnectionTester(
+                host, client, connection, container(connection.from()), TEST_LIMIT);
     }
 
     /// Tries the connection, and inspects the port and the path unless the outcome is clear.

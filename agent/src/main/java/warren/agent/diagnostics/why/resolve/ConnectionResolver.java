@@ -4,7 +4,6 @@ package warren.agent.diagnostics.why.resolve;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.machine.dns.ResolverFiles;
 import warren.agent.membership.map.LiveMap;
@@ -17,39 +16,16 @@ import warren.control.text.NameText;
 import warren.net.IpAddress;
 
 /// Decides where a name leads for one source, and explains a name that leads nowhere. Thread-safe.
-public final class ConnectionResolver {
+///
+/// @param files finds the files of a container on this node, by its name
+public record ConnectionResolver(
+        LiveMap map,
+        Names names,
+        TargetResolver targets,
+        ConnectionPlanner planner,
+        Function<String, ResolverFiles> files) {
     private static final String REMOVE_HOSTS_ENTRY =
             "remove that entry (`--add-host`, or `extra_hosts` in Compose), so that DNS resolves the name";
-
-    private final LiveMap map;
-    private final Names names;
-    private final TargetResolver targets;
-    private final Function<String, ResolverFiles> files;
-    private final ConnectionPlanner planner;
-    private final DnsLookup dns;
-
-    /// @param files finds the files of a container on this node, by its name
-    public ConnectionResolver(
-            LiveMap map,
-            Names names,
-            TargetResolver targets,
-            DiagnosticClient client,
-            Function<String, ResolverFiles> files) {
-        this.map = map;
-        this.names = names;
-        this.targets = targets;
-        this.files = files;
-        this.planner = new ConnectionPlanner(map, names, targets, client);
-        this.dns = new DnsLookup(names, targets, planner);
-    }
-
-    public Names names() {
-        return names;
-    }
-
-    public TargetResolver targets() {
-        return targets;
-    }
 
     /// A name that the source cannot resolve is looked up on all networks, so that the report can
     /// name the networks of both ends.
@@ -134,7 +110,9 @@ public final class ConnectionResolver {
         String wanted = service.name();
         IpAddress pinned = filesOf(source).lookUp(wanted);
         if (pinned == null) {
-            return source.isNode() ? null : dns.resolve(source, service);
+            return source.isNode()
+                    ? null
+                    : new DnsLookup(names, targets, planner).resolve(source, service);
         }
         String note =
                 "/etc/hosts in %s gives %s the address %s".formatted(source.name(), wanted, pinned);
