@@ -53,7 +53,7 @@ final class EvictCommand {
         if (json) {
             console.out().println(new Removal(status, cancelled).jsonText());
         } else {
-            console.out().println("evicted " + evicted.name() + " (" + evicted.id() + ")");
+            console.out().println("evicted " + evicted.title());
             if (!status.waiting().isEmpty()) {
                 String outlook =
                         arguments.has(FORCE) ? "" : "; they will be notified when they reconnect";
@@ -82,7 +82,7 @@ final class EvictCommand {
             console.warn(
                     "these forgotten nodes can still return: "
                             + forgotten.stream()
-                                    .map(it -> it.name() + " (" + it.id() + ")")
+                                    .map(NodeRef::title)
                                     .collect(Collectors.joining(", ")),
                     Remedy.of("evict any that you do not recognise"));
         }

@@ -44,14 +44,7 @@ final class ExplanationText {
     }
 
     private static boolean reports(CheckLine step, Diagnosis problem) {
-        var local =
-                new Diagnosis(
-                        problem.code(),
-                        problem.summary(),
-                        problem.evidence(),
-                        problem.remedies(),
-                        null);
-        return Stream.of(problem.line(), local.line())
+        return Stream.of(problem.line(), problem.on(null).line())
                 .map(Printable::of)
                 .anyMatch(step.text()::equals);
     }

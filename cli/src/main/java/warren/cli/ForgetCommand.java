@@ -43,7 +43,10 @@ final class ForgetCommand {
         if (nodes.size() == 1 && !ifNeeded) {
             var outcome = console.agent().call(Routes.FORGET, new NodeRequest(nodes.getFirst()));
             console.out()
-                    .println(arguments.has(Option.JSON) ? outcome.jsonText() : text(outcome.get()));
+                    .println(
+                            arguments.has(Option.JSON)
+                                    ? outcome.jsonText()
+                                    : "forgot " + outcome.get().title());
             return Exit.DONE;
         }
         Long seconds =
@@ -73,12 +76,8 @@ final class ForgetCommand {
                     .println(
                             "No node has been dead that long, except any whose tunnel still carries traffic.");
         } else {
-            forgotten.forEach(node -> console.out().println(text(node)));
+            forgotten.forEach(node -> console.out().println("forgot " + node.title()));
         }
         return Exit.DONE;
-    }
-
-    private static String text(NodeRef node) {
-        return "forgot " + node.name() + " (" + node.id() + ")";
     }
 }

@@ -87,7 +87,7 @@ final class SecretCommand {
         facts.add("pending, offline", SecretProgress.names(some(status, false)));
         facts.add(
                 "evicted",
-                String.join(", ", status.evicted().stream().map(SecretCommand::name).toList()));
+                String.join(", ", status.evicted().stream().map(NodeRef::title).toList()));
         SecretStatus.Schedule schedule = status.schedule();
         facts.add("rotation", schedule == null ? "not scheduled on this node" : describe(schedule));
         SecretFileStatus file =
@@ -116,9 +116,5 @@ final class SecretCommand {
 
     private static List<SecretStatus.Waiting> some(SecretStatus status, boolean alive) {
         return status.waiting().stream().filter(each -> each.alive() == alive).toList();
-    }
-
-    private static String name(NodeRef node) {
-        return node.name() + " (" + node.id() + ")";
     }
 }

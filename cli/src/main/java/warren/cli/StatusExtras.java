@@ -11,8 +11,7 @@ import warren.control.Status;
 import warren.control.WebSocketStatus;
 
 /// What `warren status` shows from other routes than [Routes#STATUS]. Each part is null if the
-/// agent
-/// runs no node, or has just stopped.
+/// agent runs no node, or has just stopped.
 ///
 /// @param entryPoint also null if this node is no entry point
 /// @param build of the running agent, which can differ from that of this command

@@ -100,9 +100,7 @@ final class StatusText {
         }
         facts.add("blocks", String.join(", ", node.blocks()));
         facts.add("endpoints", String.join(", ", node.endpoints()));
-        if (extras.entryPoint() != null) {
-            facts.add("entry point", extras.entryPoint());
-        }
+        facts.add("entry point", extras.entryPoint());
         SecretStatus secret = status.secret();
         if (secret != null) {
             facts.add("secret", secret(secret));

@@ -12,18 +12,12 @@ import warren.control.text.TokenText;
 import warren.control.text.UserText;
 
 /// Reads a join token, an invitation or a secret from stdin or a file.
-final class TokenSource {
+record TokenSource(Console console) {
     private static final int LIMIT = TokenText.LIMIT;
 
     /// Shorter than any token, which contains at least the 32 bytes of the secret, and longer than
     /// most file names.
     private static final int TOKEN_MIN_LENGTH = 40;
-
-    private final Console console;
-
-    TokenSource(Console console) {
-        this.console = console;
-    }
 
     /// Whether the user typed the token itself instead of its source.
     static boolean looksLikeToken(String source) {

@@ -124,7 +124,7 @@ public record Diagnosis(
         return new RefusedException(this, false);
     }
 
-    public Diagnosis on(String name) {
+    public Diagnosis on(@Nullable String name) {
         return new Diagnosis(code, summary, evidence, remedies, name);
     }
 

@@ -127,7 +127,7 @@ final class Demo {
         narration.line(
                 "tcpdump on the LAN: %d IP packets, \"%s\" readable in %d of them",
                 summary.ip(), Ping.MARKER, summary.marked());
-        return Throughput.measure(from, nodes.get(1).netns(), address, cleanup).megabits();
+        return Throughput.measure(from, nodes.get(1).netns(), address, cleanup);
     }
 
     private void formCluster() throws IOException, InterruptedException {
@@ -175,7 +175,7 @@ final class Demo {
 
     private boolean allSeeAll() throws IOException {
         for (DemoNode node : nodes) {
-            List<PeerStatus> peers = node.agent().call(Routes.PEERS).stream().toList();
+            List<PeerStatus> peers = node.agent().call(Routes.PEERS);
             if (peers.size() != nodes.size() - 1
                     || !peers.stream().allMatch(peer -> peer.state().equals("alive"))) {
                 return false;
@@ -270,8 +270,7 @@ final class Demo {
         narration.step("Measure throughput: iperf3, one TCP stream");
         long overlay =
                 Throughput.measure(
-                                containers.get(0), containers.get(1), containerAddress(1), cleanup)
-                        .megabits();
+                        containers.get(0), containers.get(1), containerAddress(1), cleanup);
         result.throughput(bare, overlay);
         narration.line("%,9d Mbit/s  from container to container", overlay);
         narration.line("%,9d Mbit/s  directly on the LAN (unencrypted, in the kernel)", bare);

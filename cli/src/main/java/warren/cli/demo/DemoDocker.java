@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli.demo;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 /// One node's Docker daemon. Its files disappear with the node. Confined to the demo's thread.
-final class DemoDocker {
+record DemoDocker(DemoNode node) {
     /// Where dockerd writes regardless of its options, besides `/run`.
     static final Path SETTINGS = Path.of("/etc/docker");
 
@@ -48,22 +47,12 @@ final class DemoDocker {
             docker run --detach --network warren --name "$0" --ip "$1" $volumes empty /bin/sleep infinity
             """;
 
-    private final DemoNode node;
-
-    private DemoDocker(DemoNode node) {
-        this.node = node;
-    }
-
     /// Starts the daemon, and does not wait for it.
     ///
     /// @param groups the prefix of the cgroup names; see [#removeGroups]
     static DemoDocker start(DemoNode node, String groups, Path log) throws IOException {
         Process _ =
-                Tool.builder(node.inside("sh", "-c", RESOLVER + START, groups + node.name()))
-                        .redirectInput(new File("/dev/null"))
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
+                Tool.start(node.inside("sh", "-c", RESOLVER + START, groups + node.name()), log);
         return new DemoDocker(node);
     }
 

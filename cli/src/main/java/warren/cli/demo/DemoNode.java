@@ -2,7 +2,6 @@
 package warren.cli.demo;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -101,12 +100,7 @@ final class DemoNode {
 
     /// Starts the agent.
     void launchAgent() throws IOException {
-        agent =
-                Tool.builder(inside(launcher.toString(), "agent"))
-                        .redirectInput(new File("/dev/null"))
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
+        agent = Tool.start(inside(launcher.toString(), "agent"), log);
     }
 
     /// Waits until the agent answers.

@@ -12,9 +12,8 @@ import warren.control.NodeStatus;
 
 /// The demo's results, collected as it runs and printed by `--json`. Confined to the demo's thread.
 final class DemoResult {
-    private record NodeInfo(DemoNode node, NodeStatus status, String container) {}
 
-    private final List<NodeInfo> nodes = new ArrayList<>();
+    private final ArrayNode nodes = JsonNodeFactory.instance.arrayNode();
     private final ObjectNode pings = JsonNodeFactory.instance.objectNode();
     private final List<String> problems = new ArrayList<>();
     private @Nullable ObjectNode before;
@@ -23,7 +22,14 @@ final class DemoResult {
     private long overlayMegabits;
 
     void node(DemoNode node, NodeStatus status, String container) {
-        nodes.add(new NodeInfo(node, status, container));
+        nodes.addObject()
+                .put("name", status.name())
+                .put("id", status.id())
+                .put("address", status.address())
+                .put("publicKey", status.publicKey())
+                .put("tunnel", status.tunnel())
+                .put("underlay", node.underlayAddress())
+                .put("container", container);
     }
 
     void ping(String target, Ping ping) {
@@ -62,19 +68,8 @@ final class DemoResult {
     String json() {
         ObjectNode tree = JsonNodeFactory.instance.objectNode();
         tree.put("ok", problems.isEmpty());
-        ArrayNode reasons = tree.putArray("problems");
-        problems.forEach(reasons::add);
-        ArrayNode all = tree.putArray("nodes");
-        for (NodeInfo info : nodes) {
-            all.addObject()
-                    .put("name", info.status().name())
-                    .put("id", info.status().id())
-                    .put("address", info.status().address())
-                    .put("publicKey", info.status().publicKey())
-                    .put("tunnel", info.status().tunnel())
-                    .put("underlay", info.node().underlayAddress())
-                    .put("container", info.container());
-        }
+        problems.forEach(tree.putArray("problems")::add);
+        tree.set("nodes", nodes);
         tree.set("pings", pings);
         tree.set("captureWithoutWarren", before == null ? tree.nullNode() : before);
         tree.set("captureAfterJoin", after == null ? tree.nullNode() : after);

@@ -137,13 +137,10 @@ public final class DemoRun {
     /// Waits for Enter. Without a terminal, waits until a signal stops the process.
     private void awaitEnter() throws IOException, InterruptedException {
         while (true) {
-            if (in.available() > 0) {
-                int octet = in.read();
-                if (octet == '\n') {
-                    return;
-                }
-            } else {
+            if (in.available() <= 0) {
                 Thread.sleep(100);
+            } else if (in.read() == '\n') {
+                return;
             }
         }
     }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,14 +63,8 @@ final class Leftovers {
     }
 
     private static List<Path> orphans(Path parent) throws IOException {
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(parent, "warren-demo-*")) {
-            List<Path> orphans = new ArrayList<>();
-            for (Path child : children) {
-                if (isOrphan(child.getFileName().toString())) {
-                    orphans.add(child);
-                }
-            }
-            return orphans;
+        try (Stream<Path> children = Files.list(parent)) {
+            return children.filter(it -> isOrphan(it.getFileName().toString())).toList();
         }
     }
 

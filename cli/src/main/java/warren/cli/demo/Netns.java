@@ -21,12 +21,14 @@ record Netns(String name, Path path) {
                     }
                 });
         Tool.run(List.of("ip", "netns", "add", name));
-        netns.ip(List.of("link set lo up"));
+        netns.ip("link set lo up");
         return netns;
     }
 
-    void ip(List<String> lines) throws IOException, InterruptedException {
-        Tool.ip(name, lines);
+    /// Runs several lines with `ip -batch`, in one process.
+    void ip(String... lines) throws IOException, InterruptedException {
+        List<String> words = List.of("ip", "-n", name, "-batch", "-");
+        Tool.output(words, String.join("\n", lines) + "\n", Tool.QUICK).orThrow();
     }
 
     /// The command line that runs a program in this network namespace. The kernel kills the program
@@ -34,8 +36,13 @@ record Netns(String name, Path path) {
     List<String> inside(String... words) {
         List<String> all =
                 new ArrayList<>(
-                        List.of("setpriv", "--pdeathsig", "KILL", "nsenter", "--net=" + path));
-        all.add("--");
+                        List.of(
+                                "setpriv",
+                                "--pdeathsig",
+                                "KILL",
+                                "nsenter",
+                                "--net=" + path,
+                                "--"));
         all.addAll(List.of(words));
         return all;
     }

@@ -10,15 +10,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The throughput of one TCP stream of iperf3 between two namespaces.
-///
-/// @param bitsPerSecond measured at the receiver
-record Throughput(double bitsPerSecond) {
+final class Throughput {
     /// Not counted: in the first seconds the JVM still compiles the packet loops.
     private static final int WARM_UP_SECONDS = 2;
 
     private static final int SECONDS = 4;
 
-    static Throughput measure(Netns from, Netns to, String address, Cleanup cleanup)
+    private Throughput() {}
+
+    /// @return whole Mbit/s, measured at the receiver
+    static long measure(Netns from, Netns to, String address, Cleanup cleanup)
             throws IOException, InterruptedException {
         Process server =
                 new ProcessBuilder(to.inside("iperf3", "-s", "-1", "-B", address, "--forceflush"))
@@ -54,7 +55,7 @@ record Throughput(double bitsPerSecond) {
         throw new DemoException("iperf3 -s exited before listening");
     }
 
-    static Throughput parse(String json) throws DemoException {
+    static long parse(String json) throws DemoException {
         try {
             JsonNode tree = JsonMapper.shared().readTree(json);
             JsonNode error = tree.path("error");
@@ -65,14 +66,9 @@ record Throughput(double bitsPerSecond) {
             if (!bits.isNumber()) {
                 throw new DemoException("iperf3 reported no throughput");
             }
-            return new Throughput(bits.doubleValue());
+            return Math.round(bits.doubleValue() / 1e6);
         } catch (JacksonException _) {
             throw new DemoException("iperf3 did not print JSON");
         }
-    }
-
-    /// The throughput rounded to whole Mbit/s.
-    long megabits() {
-        return Math.round(bitsPerSecond / 1e6);
     }
 }

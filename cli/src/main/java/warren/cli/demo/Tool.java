@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli.demo;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Runs the external programs of the demo, each with a time limit.
 final class Tool {
-    private static final Duration QUICK = Duration.ofSeconds(20);
+    static final Duration QUICK = Duration.ofSeconds(20);
 
     /// The result of a finished program.
     record Output(String command, int code, String out, String err) {
@@ -66,9 +67,18 @@ final class Tool {
         }
     }
 
+    /// Starts a program that writes to a log file, and does not wait for it.
+    static Process start(List<String> words, Path log) throws IOException {
+        return builder(words)
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+    }
+
     /// Drops the user's Docker settings. A context or `DOCKER_HOST` would send the demo's commands
     /// to the user's own daemon.
-    static ProcessBuilder builder(List<String> words) {
+    private static ProcessBuilder builder(List<String> words) {
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.environment().keySet().removeIf(name -> name.startsWith("DOCKER_"));
         builder.environment().put("DOCKER_CONFIG", DemoDocker.SETTINGS.toString());
@@ -87,12 +97,6 @@ final class Tool {
                                                         Files.isExecutable(
                                                                 Path.of(directory, program))))
                 .toList();
-    }
-
-    /// Runs several lines with `ip -batch`, in one process.
-    static void ip(String namespace, List<String> lines) throws IOException, InterruptedException {
-        List<String> words = List.of("ip", "-n", namespace, "-batch", "-");
-        output(words, String.join("\n", lines) + "\n", QUICK).orThrow();
     }
 
     /// The command line for messages, without the part that enters a namespace.

@@ -34,9 +34,8 @@ final class Underlay {
         Netns lan = Netns.create(name, cleanup);
         Tool.run(lan.inside("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6"));
         lan.ip(
-                List.of(
-                        "link add " + BRIDGE + " type bridge mcast_snooping 0",
-                        "link set " + BRIDGE + " up"));
+                "link add " + BRIDGE + " type bridge mcast_snooping 0",
+                "link set " + BRIDGE + " up");
         return new Underlay(lan);
     }
 
@@ -44,11 +43,10 @@ final class Underlay {
     String connect(Netns node, String port) throws IOException, InterruptedException {
         String address = SUBNET + (FIRST_HOST + connected.size());
         lan.ip(
-                List.of(
-                        "link add " + port + " type veth peer name eth0 netns " + node.name(),
-                        "link set " + port + " master " + BRIDGE + " up"));
+                "link add " + port + " type veth peer name eth0 netns " + node.name(),
+                "link set " + port + " master " + BRIDGE + " up");
         Tool.run(node.inside("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/eth0/disable_ipv6"));
-        node.ip(List.of("address add " + address + "/24 dev eth0", "link set eth0 up"));
+        node.ip("address add " + address + "/24 dev eth0", "link set eth0 up");
         connected.add(node);
         return address;
     }

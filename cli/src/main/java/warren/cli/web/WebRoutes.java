@@ -19,7 +19,7 @@ import warren.control.Routes;
 import warren.control.WhyRequest;
 
 /// The page's files, and the read-only agent calls that it may make. Thread-safe.
-final class WebRoutes {
+record WebRoutes(AgentClient agent, NodeStatus node) {
     private static final Pattern FILE = Pattern.compile("[a-z]+\\.[a-z]+");
     private static final Map<String, String> TYPES =
             Map.of(
@@ -31,14 +31,6 @@ final class WebRoutes {
                     "text/javascript",
                     "svg",
                     "image/svg+xml");
-
-    private final AgentClient agent;
-    private final NodeStatus node;
-
-    WebRoutes(AgentClient agent, NodeStatus node) {
-        this.agent = agent;
-        this.node = node;
-    }
 
     Response get(String path, @Nullable String rawQuery) {
         try {

@@ -35,8 +35,7 @@ final class ToolOutputTest {
     void readsIperfsResultOrItsError() throws DemoException {
         assertEquals(
                 1235,
-                Throughput.parse("{\"end\":{\"sum_received\":{\"bits_per_second\":1.2346e9}}}")
-                        .megabits());
+                Throughput.parse("{\"end\":{\"sum_received\":{\"bits_per_second\":1.2346e9}}}"));
         DemoException refused =
                 assertThrows(
                         DemoException.class,
