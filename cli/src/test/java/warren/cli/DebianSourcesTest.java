@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The mirrors that `testing/systemtest/machine.sh` gives to mmdebstrap. Without one, mmdebstrap
-/// adds the
-/// security suite.
+/// adds the security suite.
 final class DebianSourcesTest {
     private static final String CURRENT = "http://deb.debian.org/debian";
     private static final String ARCHIVE = "http://archive.debian.org/debian";

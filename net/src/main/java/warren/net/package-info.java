@@ -5,9 +5,8 @@
 /// kernel as well as one in userspace.
 ///
 /// A [warren.net.InterfaceConfig] changes what it names and nothing else. A
-/// [warren.net.InterfaceState]
-/// is what a device reports. Keys are compared in constant time, never printed, and wiped by their
-/// owner.
+/// [warren.net.InterfaceState] is what a device reports. Keys are compared in constant time, never
+/// printed, and wiped by their owner.
 @NullMarked
 package warren.net;
 

@@ -17,8 +17,7 @@ import warren.tunnel.files.ServiceFiles;
 import warren.tunnel.files.SettingsWatch;
 
 /// The [ServiceProcess] behind `warren websocket`: follows its [ProcessSettings] until they are
-/// removed,
-/// or a signal arrives.
+/// removed, or a signal arrives.
 public final class WebSocketProcess {
     private static final Logger LOG = System.getLogger(WebSocketProcess.class.getName());
 

@@ -68,10 +68,9 @@ public final class Keypair {
 
     /// Opens packets `from` to `to` (exclusive) of `batch`, each a whole transport message for this
     /// keypair (see [WireguardInterface#keypair]) that came from `source`: checks and decrypts in
-    /// place, drops
-    /// replays, validates the IP header, trims padding and checks the source address. Updates the
-    /// peer's counters, timers, endpoint and slots once for the whole run, and renews an old
-    /// session.
+    /// place, drops replays, validates the IP header, trims padding and checks the source address.
+    /// Updates the peer's counters, timers, endpoint and slots once for the whole run, and renews
+    /// an old session.
     ///
     /// Afterwards packet `i` is at `offset[i]` with `length[i]` bytes, ready for the TUN device. A
     /// length of zero means there is nothing to deliver: a keepalive, or a packet that was dropped

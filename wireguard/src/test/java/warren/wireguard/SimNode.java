@@ -13,8 +13,7 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
 /// A simulated node: a [WireguardInterface], a loop that does what the tunnel's loops do, one
-/// packet at a time,
-/// and the few things that a node keeps when it restarts.
+/// packet at a time, and the few things that a node keeps when it restarts.
 final class SimNode {
     static final int MTU = 1420;
 

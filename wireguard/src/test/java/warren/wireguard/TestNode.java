@@ -17,8 +17,7 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
 /// A [WireguardInterface] with an address and loops in memory around it. Its datagrams go to
-/// `sent`, its
-/// packets for the TUN device to `delivered`. Time is a field. Confined to the test.
+/// `sent`, its packets for the TUN device to `delivered`. Time is a field. Confined to the test.
 final class TestNode {
     static final int MTU = 1420;
     private static final int SLOT = 65536 + 64;

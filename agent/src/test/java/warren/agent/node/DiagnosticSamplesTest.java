@@ -22,8 +22,7 @@ import warren.control.Message;
 import warren.net.IpAddress;
 
 /// Replays a diagnostic request that an earlier release wrote. `testing/systemtest/wire-samples`
-/// creates
-/// the samples.
+/// creates the samples.
 final class DiagnosticSamplesTest {
     private static final int PORT = 822;
     private static final int HEADER = 9;

@@ -93,8 +93,7 @@ public final class JoinInitiator implements AutoCloseable {
     }
 
     /// After [JoinAction.Joined]: how long the cluster's secret file admits nodes. Null if the
-    /// member
-    /// did not say.
+    /// member did not say.
     public @Nullable SecretLifetime secretLifetime() {
         return lifetime;
     }

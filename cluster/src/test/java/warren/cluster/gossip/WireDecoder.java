@@ -38,8 +38,7 @@ import warren.net.PrivateKey;
 import warren.wireguard.X25519;
 
 /// Authenticates a wire sample and describes its content. `testing/systemtest/wire-samples` also
-/// compiles
-/// this class against the last release, to record what the writer itself read.
+/// compiles this class against the last release, to record what the writer itself read.
 final class WireDecoder {
     static final Identity SENDER = Nodes.identity(1);
     static final Identity RECEIVER = Nodes.identity(2);

@@ -17,8 +17,7 @@ import warren.cluster.node.Capability;
 import warren.cluster.node.NodeRecord;
 
 /// Reads what earlier releases wrote. `testing/systemtest/wire-samples` creates the samples. Of the
-/// builds
-/// before the last release, only the formats that are also stored have samples.
+/// builds before the last release, only the formats that are also stored have samples.
 final class WireSamplesTest {
     private record Sample(List<String> columns) {
         String format() {

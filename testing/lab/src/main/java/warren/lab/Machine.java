@@ -13,8 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A machine made of namespaces, with its own processes, mounts and network, and its own `/run`,
 /// `/etc` and `/var/lib`. `/etc` and `/var/lib` start with links to the host's files, which are
 /// read-only here. Warren's directories are empty, and CNI's and Docker's are missing. All other
-/// files are the
-/// host's.
+/// files are the host's.
 ///
 /// The machine's first process exits when its standard input is closed, at the latest with this
 /// JVM. All processes, mounts, files, namespaces and interfaces of the machine go with it.

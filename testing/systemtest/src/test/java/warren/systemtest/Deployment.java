@@ -17,8 +17,7 @@ import warren.lab.Machine;
 import warren.lab.WarrenNode;
 
 /// Containers for parity and DNS tests. Clients run on the near host and servers on the far host;
-/// on a bridge,
-/// these are the same. Options are separated by spaces.
+/// on a bridge, these are the same. Options are separated by spaces.
 public final class Deployment {
     /// An IPv4-only web server. `/hostname` identifies the container.
     public static final String[] HTTPD = {

@@ -12,8 +12,7 @@ import warren.lab.Running;
 import warren.lab.WarrenNode;
 
 /// Pings from a container to an address, by default twenty times a second, during an event that
-/// must not lose a
-/// packet.
+/// must not lose a packet.
 public final class SteadyPing {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int SOME = 20;

@@ -4,9 +4,9 @@ package warren.agent.base.api;
 import java.io.IOException;
 import warren.control.Route;
 
-/// The operations behind the API. Called on any
-/// thread, also concurrently. Every method may block. It throws [warren.control.RefusedException]
-/// for a refusal, and any other [IOException] if something failed.
+/// The operations behind the API. Called on any thread, also concurrently. Every method may block.
+/// It throws [warren.control.RefusedException] for a refusal, and any other [IOException] if
+/// something failed.
 public interface AgentApi {
     <Q, R> R call(Route<Q, R> route, Q request) throws IOException;
 

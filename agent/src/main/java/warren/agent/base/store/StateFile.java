@@ -18,8 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.control.MalformedJsonException;
 
 /// One file of a [StateDirectory], with its format. A missing file has the value `empty`, and
-/// saving
-/// that value deletes the file. The owner chooses what damage means: [#load] fails, whereas
+/// saving that value deletes the file. The owner chooses what damage means: [#load] fails, whereas
 /// [#loadOrEmpty] discards the content. Values must be immutable. Not thread-safe.
 public final class StateFile<T> {
     private static final Logger LOG = System.getLogger(StateFile.class.getName());

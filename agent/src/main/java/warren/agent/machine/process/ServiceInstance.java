@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.control.Diagnosis;
-import warren.tunnel.ServiceProcess;
 import warren.tunnel.confine.Role;
 import warren.tunnel.files.ServiceFiles;
 import warren.websocket.ProcessSettings;

@@ -8,8 +8,7 @@ import warren.lab.Resources;
 import warren.lab.WarrenNode;
 
 /// Real nodes that follow the steps of `testing/systemtest/explore.md`, for callers that take their
-/// own
-/// measurements in place of a `check`. One thread performs the steps, and any may observe.
+/// own measurements in place of a `check`. One thread performs the steps, and any may observe.
 public final class ScriptedCluster implements AutoCloseable {
     private final Testbed testbed = new Testbed();
     private final Operator operator = new Operator(testbed);

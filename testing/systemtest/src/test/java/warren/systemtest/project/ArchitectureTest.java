@@ -207,8 +207,7 @@ final class ArchitectureTest {
     }
 
     /// Every subpackage of `parent` must be in one of the layers. The classes in `parent` itself
-    /// put the
-    /// layers together.
+    /// put the layers together.
     private static void assertOrder(String parent, List<String> layers) {
         List<String> allowed = new ArrayList<>();
         for (String layer : layers) {

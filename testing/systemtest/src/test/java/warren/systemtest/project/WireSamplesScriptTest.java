@@ -13,8 +13,7 @@ import warren.lab.Command;
 import warren.lab.Fixtures;
 
 /// The generators of `testing/systemtest/wire-samples` use internal classes, and Maven does not
-/// compile
-/// them.
+/// compile them.
 @Tag("long")
 final class WireSamplesScriptTest {
     @Test

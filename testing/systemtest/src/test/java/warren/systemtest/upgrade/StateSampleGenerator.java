@@ -17,8 +17,7 @@ import warren.lab.Laptop;
 import warren.lab.WarrenNode;
 
 /// Records the state of an [OldCluster] in `testing/systemtest/target/state`. It runs only when
-/// selected by
-/// name; see `agent/src/test/resources/state/README.md`.
+/// selected by name; see `agent/src/test/resources/state/README.md`.
 @Tag("root")
 final class StateSampleGenerator {
     private static final String RELEASE = Fixtures.LAST_RELEASE;
