@@ -123,7 +123,8 @@ begin_build() {
     mkdir -p "$root/target"
     # Maven misses a change that keeps an old modification time, as in `mv File.java.bak File.java`.
     [[ ! -e $root/target/built ]] ||
-        find "$root"/{,testing/}*/src -type f -cnewer "$root/target/built" ! -newer "$root/target/built" -exec touch {} +
+        find "$root" \( -name target -o -name node_modules -o -name .git \) -prune -o -path "$root/*/src/*" \
+            -type f -cnewer "$root/target/built" ! -newer "$root/target/built" -exec touch {} +
     # Maven also misses a new version, which it compiles into each module's descriptor.
     [[ ! $root/pom.xml -nt $root/target/built ]] ||
         find "$root"/*/src -name module-info.java -exec touch {} +

@@ -14,9 +14,9 @@ test_command() {
             -Dtest=* | -Dgroups=*) settings+=("$argument") whole='' ;;
             -D*) settings+=("$argument") ;;
             *)
-                [[ ! $module && -d $(module_directory "$argument")/src/test ]] ||
+                [[ ! $module && -d $(module_directory "$(basename -- "$argument")")/src/test ]] ||
                     die "$argument is not an option or a module's directory; usage: ./dev test [--quick|--all] [MODULE] [-Dtest=CLASS]"
-                module=${argument%/} whole=''
+                module=$(basename -- "$argument") whole=''
                 ;;
         esac
     done

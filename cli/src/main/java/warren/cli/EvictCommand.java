@@ -41,7 +41,7 @@ final class EvictCommand {
             console.printError("cannot confirm without a terminal; add --yes to evict " + wanted);
             return Exit.FAILED;
         }
-        EntryPointWarnings.warnOfRemoval(wanted, console);
+        ForwarderWarnings.warnOfRemoval(wanted, console);
         if (!arguments.has(YES) && !confirmed(wanted, console)) {
             console.printError("eviction cancelled");
             return Exit.FAILED;

@@ -63,7 +63,7 @@ final class InviteCommand {
             throw new UsageException("--dial admits one node, so omit --uses");
         }
         PrintStream out = console.secretOut();
-        EntryPointWarnings.warnOfFailedListener(console);
+        ForwarderWarnings.warnOfFailedListener(console);
         NewInvitation created =
                 dial == null
                         ? console.agent()

@@ -49,7 +49,7 @@ final class LeaveCommand {
                         .map(ContainerStatus::name)
                         .collect(Collectors.joining(", "));
         String devices = force ? deviceNames(console) : "";
-        EntryPointWarnings.warnOfRemoval(null, console);
+        ForwarderWarnings.warnOfRemoval(null, console);
         List<InvitationStatus> open = CancelledInvitations.open(console);
         var request = new LeaveRequest(force);
         Outcome<Membership> outcome;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
+import java.util.Objects;
+
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -30,15 +32,19 @@ final class RecordLayout {
         /// See [Inline].
         final boolean inline;
 
-        private final Method accessor;
+        /// Null for a derived field, which is never read.
+private final @Nullable RecordComponent component;
+
+private final Method accessor;
 
         /// Computed on first use, because reading type annotations slows down a command's start.
         private volatile @Nullable Boolean nullable;
 
-        private Field(Method accessor, boolean inline) {
+        private Field(Method accessor, @Nullable RecordComponent component) {
+this.component = component;
             this.name = accessor.getName();
             this.type = accessor.getGenericReturnType();
-            this.inline = inline;
+            this.inline = component != null && component.isAnnotationPresent(Inline.class);
             this.accessor = accessor;
         }
 
@@ -49,7 +55,7 @@ final class RecordLayout {
         boolean isNullable() {
             Boolean known = nullable;
             if (known == null) {
-                known = accessor.getAnnotatedReturnType().isAnnotationPresent(Nullable.class);
+                known = Objects.requireNonNull(component).getAnnotatedType().isAnnotationPresent(Nullable.class);
                 nullable = known;
             }
             return known;
@@ -80,7 +86,7 @@ final class RecordLayout {
             all[i] =
                     new Field(
                             components[i].getAccessor(),
-                            components[i].isAnnotationPresent(Inline.class));
+                            components[i]);
             types[i] = components[i].getType();
         }
         this.fields = List.of(all);
@@ -88,7 +94,7 @@ final class RecordLayout {
         SortedMap<Integer, Field> derived = new TreeMap<>();
         for (Method method : type.getDeclaredMethods()) {
             if (method.isAnnotationPresent(Derived.class)) {
-                derived.put(method.getAnnotation(Derived.class).value(), new Field(method, false));
+                derived.put(method.getAnnotation(Derived.class).value(), new Field(method, null));
             }
         }
         derived.forEach(written::add);

@@ -65,8 +65,8 @@ final class MembershipRequests {
         try {
             return join.run();
         } catch (IOException e) {
-            joinFailure =
-                    JoinCause.lastJoin(
+            // The cause is the same refusal without "cannot join: ".
+joinFailure = JoinCause.lastJoin(
                             Diagnosis.of(e.getCause() instanceof RefusedException bare ? bare : e));
             throw e;
         } finally {

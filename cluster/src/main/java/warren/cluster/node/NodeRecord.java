@@ -198,7 +198,7 @@ public final class NodeRecord implements ParsedRecord {
                 : !supports(Capability.CONNECTION_TESTS);
     }
 
-    /// The node's release. Null if the record had no room for it, or the node is too old.
+    /// The node's release. Null if the record had no room for it, or the build reports none.
     public @Nullable String version() {
         return version;
     }

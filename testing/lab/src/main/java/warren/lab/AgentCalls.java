@@ -135,11 +135,11 @@ public final class AgentCalls {
     }
 
     public List<ClusterContainer> containers() throws IOException {
-        return http.call(Routes.CONTAINERS).stream().toList();
+        return http.call(Routes.CONTAINERS);
     }
 
     public List<PeerStatus> peers() throws IOException {
-        return http.call(Routes.PEERS).stream().toList();
+        return http.call(Routes.PEERS);
     }
 
     /// Explains why a target is or is not reachable from a source.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.tunnel;
 
+import java.io.IOException;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -46,9 +48,9 @@ public final class KeyOwners {
     private Map<PublicKey, List<Member>> contested = Map.of();
     private volatile List<Diagnosis> problems = List.of();
 
-    public KeyOwners(NodeFiles files) {
+    public KeyOwners(NodeFiles files) throws IOException {
         this.file = file(files.directory());
-        this.proved = new HashMap<>(file.loadOrEmpty());
+        this.proved = new HashMap<>(file.loadUnlessDamaged());
     }
 
     /// The owner of each disputed key. If the file is damaged, handshakes decide again.

@@ -57,7 +57,7 @@ public final class InvitationDialer {
     private final StateFile<Map<InvitationId, HostPort>> file;
     private final Map<InvitationId, Dial> dials = new LinkedHashMap<>();
 
-    public InvitationDialer(NodeCore core, Holders holders, Members members) {
+    public InvitationDialer(NodeCore core, Holders holders, Members members) throws IOException {
         this.core = core;
         this.host = core.host();
         this.holders = holders;
@@ -69,7 +69,7 @@ public final class InvitationDialer {
                         Map.of(),
                         DialsFile::parse,
                         DialsFile::encode);
-        file.loadOrEmpty().forEach((id, target) -> dials.put(id, new Dial(id, target)));
+        file.loadUnlessDamaged().forEach((id, target) -> dials.put(id, new Dial(id, target)));
     }
 
     /// Validates the value of `--dial`. The default port is this node's join port.

@@ -37,7 +37,7 @@ final class InvitationTable {
 
     private List<IssuedInvitation> entries;
 
-    InvitationTable(Host host, StateDirectory directory, NodeId issuer) {
+    InvitationTable(Host host, StateDirectory directory, NodeId issuer) throws IOException {
         this.host = host;
         this.file =
                 new StateFile<>(
@@ -46,7 +46,7 @@ final class InvitationTable {
                         List.of(),
                         it -> InvitationsFile.parse(issuer, it),
                         it -> InvitationsFile.encode(issuer, it));
-        this.entries = file.loadOrEmpty();
+        this.entries = file.loadUnlessDamaged();
         entries.forEach(this::startTimer);
     }
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.remote;
 
+import warren.control.CheckLine;
+
+import warren.control.PathSide;
+
+import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -63,8 +69,15 @@ final class RequestTest {
         assertEquals(request, Request.decode(sent.json()));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"SIDE", "WHY", "PING", "KNOCK", "ACCESS", "INVITATIONS"})
+    /// Version 0.3.0 takes a response without a headline for a refusal.
+@Test void aRefusalHasOnlyAVerdictAndItsKind() { assertEquals("{\"verdict\":\"no\",\"unknownName\":false}", new WhyRefusal("no", false).jsonText()); }
+
+@ParameterizedTest @CsvSource({"container, , true", "route, , false", "container, false, false", "route, true, true"})
+void aCheckOfThePreviousReleaseShowsThatTheTargetResponds(String about, Boolean sent, boolean responds) {
+var check = new CheckLine("b", about, CheckLine.State.GOOD, "fine");
+assertEquals(responds, PreviousRelease.targetResponds(new PathSide("b", 0, null, List.of(check), List.of(), sent))); }
+
+@ParameterizedTest @EnumSource(names = {"SIDE", "WHY", "PING", "KNOCK", "ACCESS", "INVITATIONS"})
     void aMalformedAddressOrIdIsRejected(MemberQuestion.Ask ask) {
         byte[] json = new MemberQuestion(ask, "1.x", "y", null).json();
         assertThrows(MalformedJsonException.class, () -> Request.decode(json));

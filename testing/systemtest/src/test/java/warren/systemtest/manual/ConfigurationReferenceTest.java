@@ -74,7 +74,7 @@ final class ConfigurationReferenceTest {
 
     @Test
     void listsWarrensEnvironmentVariables() throws IOException {
-        String shipped = "(?!bench/|lab/)\\w+/src/main/.*|packaging/.*";
+        String shipped = "\\w+/src/main/.*|packaging/.*";
         Set<String> used = new TreeSet<>();
         for (Path file : Manual.files(ROOT)) {
             if (ROOT.relativize(file).toString().matches(shipped)) {

@@ -15,7 +15,7 @@ final class ResultCountingTest {
     /// Plans one test with the tag `$tag`. The script `$program` stands in for the JVM and QEMU.
     private static final String ONE_TEST =
             """
-            mkdir -p bin systemtest
+            mkdir -p bin testing/systemtest
             printf '#!/bin/bash\\n%s\\n' "$program" | tee bin/java >testing/systemtest/guest
             chmod +x bin/java testing/systemtest/guest
             JAVA_HOME=$root tier=${tier:-ci}

@@ -20,11 +20,11 @@ import warren.control.Remedy;
 import warren.control.Routes;
 import warren.control.Status;
 
-/// Warns when a command affects nodes that depend on an entry point. A warning never fails the
+/// Warns when a command affects nodes that depend on an entry point or a relay. A warning never fails the
 /// command.
-final class EntryPointWarnings {
+final class ForwarderWarnings {
 
-    private EntryPointWarnings() {}
+    private ForwarderWarnings() {}
 
     static void warnOfFailedListener(Console console) {
         for (Diagnosis finding :

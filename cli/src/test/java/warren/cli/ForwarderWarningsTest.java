@@ -23,7 +23,7 @@ import warren.control.PathInfo;
 import warren.control.PeerStatus;
 import warren.control.SecretStatus;
 
-final class EntryPointWarningsTest {
+final class ForwarderWarningsTest {
     private enum OtherNode {
         MEMBER,
         CLIENT,
