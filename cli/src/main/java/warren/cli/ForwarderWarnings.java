@@ -20,7 +20,8 @@ import warren.control.Remedy;
 import warren.control.Routes;
 import warren.control.Status;
 
-/// Warns when a command affects nodes that depend on an entry point or a relay. A warning never fails the
+/// Warns when a command affects nodes that depend on an entry point or a relay. A warning never
+/// fails the
 /// command.
 final class ForwarderWarnings {
 

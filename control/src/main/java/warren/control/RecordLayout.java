@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
-import java.util.Objects;
-
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +32,15 @@ final class RecordLayout {
         final boolean inline;
 
         /// Null for a derived field, which is never read.
-private final @Nullable RecordComponent component;
+        private final @Nullable RecordComponent component;
 
-private final Method accessor;
+        private final Method accessor;
 
         /// Computed on first use, because reading type annotations slows down a command's start.
         private volatile @Nullable Boolean nullable;
 
         private Field(Method accessor, @Nullable RecordComponent component) {
-this.component = component;
+            this.component = component;
             this.name = accessor.getName();
             this.type = accessor.getGenericReturnType();
             this.inline = component != null && component.isAnnotationPresent(Inline.class);
@@ -55,7 +54,10 @@ this.component = component;
         boolean isNullable() {
             Boolean known = nullable;
             if (known == null) {
-                known = Objects.requireNonNull(component).getAnnotatedType().isAnnotationPresent(Nullable.class);
+                known =
+                        Objects.requireNonNull(component)
+                                .getAnnotatedType()
+                                .isAnnotationPresent(Nullable.class);
                 nullable = known;
             }
             return known;
@@ -83,10 +85,7 @@ this.component = component;
         Field[] all = new Field[components.length];
         Class<?>[] types = new Class<?>[components.length];
         for (int i = 0; i < components.length; i++) {
-            all[i] =
-                    new Field(
-                            components[i].getAccessor(),
-                            components[i]);
+            all[i] = new Field(components[i].getAccessor(), components[i]);
             types[i] = components[i].getType();
         }
         this.fields = List.of(all);

@@ -66,7 +66,8 @@ final class MembershipRequests {
             return join.run();
         } catch (IOException e) {
             // The cause is the same refusal without "cannot join: ".
-joinFailure = JoinCause.lastJoin(
+            joinFailure =
+                    JoinCause.lastJoin(
                             Diagnosis.of(e.getCause() instanceof RefusedException bare ? bare : e));
             throw e;
         } finally {

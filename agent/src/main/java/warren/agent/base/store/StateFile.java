@@ -17,8 +17,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.control.MalformedJsonException;
 
-/// One file of a [StateDirectory], with its format. A missing file has the value `empty`, and saving
-/// that value deletes the file. The owner chooses what damage means by how it loads the file. Values
+/// One file of a [StateDirectory], with its format. A missing file has the value `empty`, and
+/// saving
+/// that value deletes the file. The owner chooses what damage means by how it loads the file.
+/// Values
 /// must be immutable. Not thread-safe.
 public final class StateFile<T> {
     private static final Logger LOG = System.getLogger(StateFile.class.getName());
@@ -56,14 +58,33 @@ public final class StateFile<T> {
         return value;
     }
 
-/// Takes a damaged file for an empty one, and leaves it alone until the value changes.
-public T loadUnlessDamaged() throws IOException { try { return load(); } catch (IllegalArgumentException e) { return ignore(e); } }
+    /// Takes a damaged file for an empty one, and leaves it alone until the value changes.
+    public T loadUnlessDamaged() throws IOException {
+        try {
+            return load();
+        } catch (IllegalArgumentException e) {
+            return ignore(e);
+        }
+    }
 
-/// The same for a file that the node can do without, even if it cannot be read.
-public T loadOrEmpty() { try { return load(); } catch (IOException | IllegalArgumentException e) { return ignore(e); } }
+    /// The same for a file that the node can do without, even if it cannot be read.
+    public T loadOrEmpty() {
+        try {
+            return load();
+        } catch (IOException | IllegalArgumentException e) {
+            return ignore(e);
+        }
+    }
 
-private T ignore(Exception reason) { LOG.log(Level.WARNING, "ignoring {0} reason={1}", directory.path(name), reason.getMessage());
-stored = empty; return empty; }
+    private T ignore(Exception reason) {
+        LOG.log(
+                Level.WARNING,
+                "ignoring {0} reason={1}",
+                directory.path(name),
+                reason.getMessage());
+        stored = empty;
+        return empty;
+    }
 
     /// Whether the file is known to have this value.
     public boolean has(T value) {
@@ -84,7 +105,8 @@ stored = empty; return empty; }
         stored = value;
     }
 
-    /// Like [#save], for an owner that tries again later. Only the first failure is a warning, because
+    /// Like [#save], for an owner that tries again later. Only the first failure is a warning,
+    /// because
     /// `status` reports a directory that cannot be written.
     ///
     /// @return whether the file has the value
@@ -94,7 +116,11 @@ stored = empty; return empty; }
             save(value);
             failing = false;
         } catch (IOException e) {
-            LOG.log(failing ? Level.DEBUG : Level.WARNING, "{0} not saved reason={1}", name, e.getMessage());
+            LOG.log(
+                    failing ? Level.DEBUG : Level.WARNING,
+                    "{0} not saved reason={1}",
+                    name,
+                    e.getMessage());
             failing = true;
         }
         return !failing;

@@ -2,7 +2,6 @@
 package warren.agent.machine.tunnel;
 
 import java.io.IOException;
-
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

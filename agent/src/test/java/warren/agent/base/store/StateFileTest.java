@@ -50,14 +50,19 @@ final class StateFileTest {
         var file = open(root);
         assertThrows(IllegalArgumentException.class, file::load);
         file.save(file.loadUnlessDamaged());
-assertEquals("a one\n", Files.readString(root.resolve("numbers")), "kept until a change");
-file.save(Map.of("a", 1)); assertEquals(Map.of("a", 1), open(root).load()); }
+        assertEquals("a one\n", Files.readString(root.resolve("numbers")), "kept until a change");
+        file.save(Map.of("a", 1));
+        assertEquals(Map.of("a", 1), open(root).load());
+    }
 
-@Test void onlyADisposableFileMayBeUnreadable() throws IOException { Files.createDirectory(root.resolve("numbers"));
-var file = open(root);
-assertThrows(IOException.class, file::loadUnlessDamaged);
-file.save(file.loadOrEmpty());
-assertTrue(Files.exists(root.resolve("numbers"))); }
+    @Test
+    void onlyADisposableFileMayBeUnreadable() throws IOException {
+        Files.createDirectory(root.resolve("numbers"));
+        var file = open(root);
+        assertThrows(IOException.class, file::loadUnlessDamaged);
+        file.save(file.loadOrEmpty());
+        assertTrue(Files.exists(root.resolve("numbers")));
+    }
 
     /// A write can fail after it has replaced the file.
     @Test

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.remote;
 
-import warren.control.CheckLine;
-
-import warren.control.PathSide;
-
-import org.junit.jupiter.api.Test;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -14,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,8 +16,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.machine.container.Ports;
 import warren.cluster.node.NodeId;
+import warren.control.CheckLine;
 import warren.control.MalformedJsonException;
 import warren.control.MemberQuestion;
+import warren.control.PathSide;
 import warren.control.WhyRefusal;
 import warren.net.IpAddress;
 
@@ -70,14 +67,31 @@ final class RequestTest {
     }
 
     /// Version 0.3.0 takes a response without a headline for a refusal.
-@Test void aRefusalHasOnlyAVerdictAndItsKind() { assertEquals("{\"verdict\":\"no\",\"unknownName\":false}", new WhyRefusal("no", false).jsonText()); }
+    @Test
+    void aRefusalHasOnlyAVerdictAndItsKind() {
+        assertEquals(
+                "{\"verdict\":\"no\",\"unknownName\":false}",
+                new WhyRefusal("no", false).jsonText());
+    }
 
-@ParameterizedTest @CsvSource({"container, , true", "route, , false", "container, false, false", "route, true, true"})
-void aCheckOfThePreviousReleaseShowsThatTheTargetResponds(String about, Boolean sent, boolean responds) {
-var check = new CheckLine("b", about, CheckLine.State.GOOD, "fine");
-assertEquals(responds, PreviousRelease.targetResponds(new PathSide("b", 0, null, List.of(check), List.of(), sent))); }
+    @ParameterizedTest
+    @CsvSource({
+        "container, , true",
+        "route, , false",
+        "container, false, false",
+        "route, true, true"
+    })
+    void aCheckOfThePreviousReleaseShowsThatTheTargetResponds(
+            String about, Boolean sent, boolean responds) {
+        var check = new CheckLine("b", about, CheckLine.State.GOOD, "fine");
+        assertEquals(
+                responds,
+                PreviousRelease.targetResponds(
+                        new PathSide("b", 0, null, List.of(check), List.of(), sent)));
+    }
 
-@ParameterizedTest @EnumSource(names = {"SIDE", "WHY", "PING", "KNOCK", "ACCESS", "INVITATIONS"})
+    @ParameterizedTest
+    @EnumSource(names = {"SIDE", "WHY", "PING", "KNOCK", "ACCESS", "INVITATIONS"})
     void aMalformedAddressOrIdIsRejected(MemberQuestion.Ask ask) {
         byte[] json = new MemberQuestion(ask, "1.x", "y", null).json();
         assertThrows(MalformedJsonException.class, () -> Request.decode(json));

@@ -28,7 +28,7 @@ final class ManualLinksTest {
 
     /// A page that is kept next to the code that it describes.
     private static final String MODULE_PAGE_PATH =
-            "\\b((?:bench|systemtest)/[\\w-]+\\.md(?:#[\\w-]+)?)";
+            "\\b(testing/(?:bench|systemtest)/[\\w-]+\\.md(?:#[\\w-]+)?)";
 
     private record Link(Path source, Path base, String target) {}
 

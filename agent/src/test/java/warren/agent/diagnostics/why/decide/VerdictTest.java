@@ -40,6 +40,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
+import warren.control.Attempt;
 import warren.control.CheckLine;
 import warren.control.Diagnosis;
 import warren.control.Explanation;
@@ -298,6 +299,28 @@ class VerdictTest {
                 assertEquals(kind == Reply.Kind.ANSWERED, good, verdict::toString);
             }
         }
+    }
+
+    /// A destination may only ignore pings, whereas a source whose own ping has failed too is cut
+    /// off.
+    @ParameterizedTest
+    @CsvSource({"b, UNKNOWN", ", NO_PATH"})
+    void aPredictionDependsOnWhichEndIgnoresPings(String reportedBy, Attempt.Outcome outcome) {
+        Diagnosis silent = ProblemCode.CONTAINER_FIREWALL.of("cause", "remedy").on(reportedBy);
+        var seen =
+                Observation.untried(
+                        connection(null),
+                        "UDP",
+                        PortChecks.State.unchecked(false),
+                        new Inspection(
+                                null,
+                                true,
+                                null,
+                                List.of(silent),
+                                List.of(),
+                                List.of(),
+                                List.of()));
+        assertEquals(outcome, new Verdict(seen).decide().outcome());
     }
 
     @Test
