@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
@@ -45,8 +46,11 @@ public final class ShareSamples {
         IpAddress address = IpAddress.parse("10.100.0.2");
         for (Readiness state : Readiness.values()) {
             var shares = List.of(encoded.toShare(state));
-            var availability = new Availability(state != Readiness.UNHEALTHY, state, shares);
-            var names = new ContainerNames("web", List.of(), "", availability, Map.of(), Set.of());
+            var availability = new Availability(state != Readiness.UNHEALTHY, state, shares, false);
+            var project = ComposeProject.NONE;
+            var names =
+                    new ContainerNames(
+                            "web", List.of(), "", availability, Map.of(), Set.of(), project);
             var container = new Container("id", names, Path.of("/"), null, address, "eth0");
             var published = NameEncoding.encode(container).stream().map(NamedAddress::name);
             print("names-" + state, String.join(" ", published.toList()).getBytes(US_ASCII));

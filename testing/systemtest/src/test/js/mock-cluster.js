@@ -24,7 +24,7 @@ const api = {
   devices: () => [],
   containers: () => [{ name: `redis${MARKUP}`, node: 'n500', nodeId: '500', network: MARKUP, address: '', state: MARKUP },
     { name: 'web', node: 'n500', nodeId: '500', network: 'warren', address: '', state: 'running', readiness: 'stopping' }],
-  why: (query) => ({ good: true, verdict: `${query} ${MARKUP} from this node`, steps }),
+  why: (query) => ({ good: true, headline: `${query} ${MARKUP} from this node`, steps }),
   matrix(query) {
     query.forEach((id) => asked.add(id));
     const cells = query.getAll('column').map((id) => ({ id, path: paths[id] ?? 'none', pathInfo: { kind: kinds[id] ?? 'none' }, down: id === '999' }));

@@ -65,7 +65,11 @@ public record ParsedFile(
         if (bytes.length > LIMIT) {
             throw new IOException(file + ": larger than the limit of 1 MiB");
         }
-        return UserText.decode(bytes).lines().toList();
+        String text = UserText.decode(bytes);
+        if (text.indexOf('\0') >= 0) { // even the line breaks of such a file are misread
+            throw new IOException(file + ": " + UserText.WRONG_ENCODING);
+        }
+        return text.lines().toList();
     }
 
     /// @throws IOException if there are too many settings

@@ -11,6 +11,7 @@ import warren.agent.base.config.Settings;
 import warren.agent.base.problem.ProblemCode;
 import warren.control.Diagnosis;
 import warren.control.SettingsReport.LineProblem;
+import warren.control.text.UserText;
 
 /// Finds what keeps an agent from starting with a file.
 record InvalidSettings(ParsedFile file) {
@@ -64,6 +65,10 @@ record InvalidSettings(ParsedFile file) {
     private Diagnosis describe(InvalidLine bad) {
         int line = bad.line();
         String key = bad.key();
+        if (UserText.isUndecoded(bad.excerpt())) {
+            return at(line, "has characters in another encoding")
+                    .fix("save the file again as UTF-8");
+        }
         if (key.isEmpty()) {
             return at(line, "is not a setting")
                     .fix("write line " + line + " as `key = value`, or start it with `#`");

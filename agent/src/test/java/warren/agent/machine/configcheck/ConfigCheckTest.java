@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -148,6 +149,24 @@ final class ConfigCheckTest {
     }
 
     /// @param text has `~` between its lines
+    @ParameterizedTest
+    @CsvSource({
+        "UTF-16LE, port = 7~relay = off",
+        "UTF-16BE, # ports~port = 7",
+        "windows-1252, relay = “off”",
+        "windows-1252, “relay” = off"
+    })
+    void anUnmarkedEncodingIsNamedOnce(String charset, String text) throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("agent.conf"),
+                        text.replace('~', '\n'),
+                        Charset.forName(charset));
+        List<Diagnosis> found = ConfigCheck.read(file, true).report().diagnoses();
+        assertEquals(1, found.size(), found::toString);
+        assertTrue(found.getFirst().line().matches(".*save the file again.*"), found::toString);
+    }
+
     private Path write(String text) throws IOException {
         return Files.writeString(directory.resolve("agent.conf"), text.replace('~', '\n'));
     }
