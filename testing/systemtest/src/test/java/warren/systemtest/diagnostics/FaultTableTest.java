@@ -221,7 +221,7 @@ final class FaultTableTest {
         } catch (RefusedException e) {
             return List.of(
                     agent.status().findings().stream()
-                            .filter(finding -> finding.line().equals(e.problem().cause()))
+                            .filter(finding -> finding.line().equals(e.getMessage()))
                             .findFirst()
                             .orElseThrow(() -> e));
         }
