@@ -130,6 +130,13 @@
       <dependencies>
         <dependency>
           <groupId>warren</groupId>
+          <artifactId>linux</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>warren</groupId>
           <artifactId>cluster</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

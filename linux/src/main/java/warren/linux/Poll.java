@@ -74,11 +74,6 @@ public final class Poll {
         return (revents(slot) & (SocketCalls.POLLOUT | BROKEN)) != 0;
     }
 
-    /// Whether the descriptor has an error or its other side is closed.
-    public boolean broken(int slot) {
-        return (revents(slot) & BROKEN) != 0;
-    }
-
     private int revents(int slot) {
         return entries.get(JAVA_SHORT, slot * SIZE + REVENTS);
     }

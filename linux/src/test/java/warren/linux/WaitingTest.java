@@ -29,7 +29,6 @@ final class WaitingTest {
             Thread other = Thread.ofPlatform().start(wake::signal);
             assertEquals(1, poll.await(-1));
             assertTrue(poll.readable(slot));
-            assertFalse(poll.broken(slot));
             other.join();
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -117,8 +119,8 @@ final class WiredNode implements AutoCloseable {
     private static final int PACKET_VNET_HDR = 15;
     private static final short ALL_PROTOCOLS = Short.reverseBytes((short) 3);
 
-    private final NetworkNamespace host = NetworkNamespace.createUnnamed();
-    private final NetworkNamespace outside = NetworkNamespace.createUnnamed();
+    private final NetworkNamespace host = Namespaces.createUnnamed();
+    private final NetworkNamespace outside = Namespaces.createUnnamed();
     private final Map<String, Fd> sockets = new HashMap<>();
     private final Arena arena = Arena.ofShared();
     private final MemorySegment buffer = arena.allocate(1 << 16);

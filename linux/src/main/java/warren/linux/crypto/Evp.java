@@ -44,8 +44,4 @@ final class Evp {
     static final int EVP_CTRL_AEAD_SET_TAG = 0x11;
 
     private Evp() {}
-
-    static String libraryName() {
-        return LIBRARY.name();
-    }
 }

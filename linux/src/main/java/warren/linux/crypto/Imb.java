@@ -93,10 +93,6 @@ final class Imb {
 
     private Imb() {}
 
-    static String libraryName() {
-        return LIBRARY.name();
-    }
-
     /// A manager ready for use, in memory of `arena`.
     static MemorySegment manager(Arena arena) {
         MemorySegment manager = arena.allocate(imb_get_mb_mgr_size.call(), MGR_ALIGNMENT);

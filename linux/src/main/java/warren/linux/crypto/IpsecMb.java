@@ -48,11 +48,6 @@ public final class IpsecMb {
                 && library.function("init_mb_mgr_auto").isPresent();
     }
 
-    /// The name under which it was found, such as `libIPSec_MB.so.1`.
-    public String name() {
-        return Imb.libraryName();
-    }
-
     /// @param key 32 bytes, copied; the caller wipes its own
     public IpsecMbKey key(byte[] key) {
         return new IpsecMbKey(key);

@@ -8,18 +8,15 @@ import warren.linux.libc.OpenSsl;
 /// OpenSSL's libcrypto, found at run time: nothing is linked against it, and a host without it uses
 /// the JDK's cipher. Thread-safe: no state but the library, which stays loaded.
 public final class Libcrypto {
-    private final String name;
 
-    private Libcrypto(String name) {
-        this.name = name;
-    }
+    private Libcrypto() {}
 
     /// Empty if the host has no libcrypto 1.1 to 4, or one without ChaCha20-Poly1305 (FIPS).
     public static Optional<Libcrypto> load() {
         if (find().isEmpty() || !acceptsKey()) {
             return Optional.empty();
         }
-        return Optional.of(new Libcrypto(Evp.libraryName()));
+        return Optional.of(new Libcrypto());
     }
 
     private static boolean acceptsKey() {
@@ -34,11 +31,6 @@ public final class Libcrypto {
     static Optional<Native.Library> find() {
         return OpenSsl.libcrypto()
                 .filter(library -> library.function("EVP_chacha20_poly1305").isPresent());
-    }
-
-    /// The name under which it was found, such as `libcrypto.so.3`.
-    public String name() {
-        return name;
     }
 
     /// @param key 32 bytes, copied; the caller wipes its own

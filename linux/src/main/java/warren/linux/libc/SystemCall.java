@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.libc;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemoryLayout.PathElement;
+import java.lang.foreign.StructLayout;
+
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
@@ -12,6 +17,17 @@ import warren.linux.errno.Errno;
 record SystemCall(MemorySegment address) {
     private static final MethodHandle HANDLE =
             Native.link(CFunction.SHAPE, Linker.Option.captureCallState("errno"));
+    private static final StructLayout LAYOUT = Linker.Option.captureStateLayout();
+    private static final long ERRNO = LAYOUT.byteOffset(PathElement.groupElement("errno"));
+
+    /// The memory in which the linker saves `errno` after a call. Two threads that shared a segment
+    /// would read each other's errors. Nothing runs when a thread ends, so the garbage collector
+    /// frees the segment.
+    ///
+    /// The linker slices the segment in every call: 40 bytes of garbage, which C2 eliminates and C1
+    /// does not. A process with a packet loop therefore needs C2.
+    private static final ThreadLocal<MemorySegment> CALL_STATE =
+            ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(LAYOUT));
 
     static SystemCall of(String name) {
         return new SystemCall(Native.libc(name));
@@ -53,10 +69,10 @@ record SystemCall(MemorySegment address) {
     }
 
     int once(long a, long b, long c, long d, long e, long f) {
-        MemorySegment state = CallState.current();
+        MemorySegment state = CALL_STATE.get();
         try {
             int result = (int) (long) HANDLE.invokeExact(address, state, a, b, c, d, e, f);
-            return result < 0 ? -CallState.errno(state) : result;
+            return result < 0 ? -state.get(JAVA_INT, ERRNO) : result;
         } catch (Throwable t) {
             throw Native.broken(t);
         }

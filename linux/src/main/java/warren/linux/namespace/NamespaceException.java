@@ -14,8 +14,6 @@ public final class NamespaceException extends IOException {
         NOT_A_NAMESPACE,
         /// It exists, but we may not open or enter it.
         PERMISSION,
-        /// There is already something at the path of the new namespace.
-        EXISTS,
         /// The call failed for another reason; the message has its errno.
         FAILED
     }

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.namespace;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -70,73 +67,6 @@ public final class NetworkNamespace implements AutoCloseable {
         return open(OWN);
     }
 
-    /// Creates a namespace without a path. It disappears once it is closed and no process is in it.
-    public static NetworkNamespace createUnnamed() throws NamespaceException {
-        return onOwnThread(
-                "netns-new",
-                () -> {
-                    unshare();
-                    return current();
-                });
-    }
-
-    /// Creates a namespace and binds it to `path`. If that is in `/run/netns`, `ip netns exec`
-    /// finds it. The directory must exist. Other mount namespaces see the path only if they share
-    /// the directory's mount.
-    ///
-    /// @throws NamespaceException with reason `EXISTS` if the path already exists
-    public static NetworkNamespace create(Path path) throws NamespaceException {
-        try {
-            Files.createFile(path);
-        } catch (FileAlreadyExistsException _) {
-            throw new NamespaceException(
-                    NamespaceException.Reason.EXISTS, "network namespace " + path + " exists");
-        } catch (IOException e) {
-            throw new NamespaceException(
-                    NamespaceException.Reason.FAILED, "create " + path + ": " + e.getMessage());
-        }
-        try {
-            return onOwnThread(
-                    "netns-new",
-                    () -> {
-                        unshare();
-                        bind(path);
-                        return open(path);
-                    });
-        } catch (NamespaceException e) {
-            remove(path);
-            throw e;
-        }
-    }
-
-    /// Unbinds the path and deletes it; false if it did not exist. The namespace itself exists as
-    /// long as a process is in it or has it open.
-    ///
-    /// @throws NamespaceException with `NOT_A_NAMESPACE` if there is a file of another kind
-    @CanIgnoreReturnValue
-    public static boolean remove(Path path) throws NamespaceException {
-        int result = ProcessCalls.umount2(path.toString(), ProcessCalls.MNT_DETACH);
-        // EINVAL: not a mount. A crash or another mount namespace leaves such a file.
-        if (result < 0 && result != -Errno.EINVAL && result != -Errno.ENOENT) {
-            throw refused("umount " + path, -result);
-        }
-        try {
-            if (Files.isRegularFile(path) && Files.size(path) > 0) {
-                throw new NamespaceException(
-                        NamespaceException.Reason.NOT_A_NAMESPACE,
-                        path + " is not a network namespace");
-            }
-            return Files.deleteIfExists(path);
-        } catch (NamespaceException e) {
-            throw e;
-        } catch (NoSuchFileException _) {
-            return false;
-        } catch (IOException e) {
-            throw new NamespaceException(
-                    NamespaceException.Reason.FAILED, "delete " + path + ": " + e.getMessage());
-        }
-    }
-
     public NamespaceId id() {
         return id;
     }
@@ -160,15 +90,23 @@ public final class NetworkNamespace implements AutoCloseable {
     /// @throws NamespaceException if it cannot be entered
     /// @throws X what `work` threw
     public <T, X extends Exception> T run(Work<T, X> work) throws NamespaceException, X {
-        return onOwnThread(
-                "netns-" + id.inode(),
-                () -> {
-                    int result = ProcessCalls.setns(fd, ProcessCalls.CLONE_NEWNET);
-                    if (result < 0) {
-                        throw refused("enter network namespace " + name, -result);
-                    }
-                    return work.run();
-                });
+        var task = new FutureTask<T>(() -> enterAndRun(work));
+        // The thread is never reused, because it remains in the namespace. It has exited when this
+        // method returns, so it does not keep the namespace alive either.
+        String threadName = "netns-" + id.inode() + "-" + THREADS.incrementAndGet();
+        joinUninterruptibly(Thread.ofPlatform().name(threadName).daemon(true).start(task));
+        if (task.state() == Future.State.SUCCESS) {
+            return task.resultNow();
+        }
+        throw NetworkNamespace.<X>rethrown(task.exceptionNow());
+    }
+
+    private <T, X extends Exception> T enterAndRun(Work<T, X> work) throws NamespaceException, X {
+        int result = ProcessCalls.setns(fd, ProcessCalls.CLONE_NEWNET);
+        if (result < 0) {
+            throw refused("enter network namespace " + name, -result);
+        }
+        return work.run();
     }
 
     /// Closes the descriptor. Do not call it while another thread uses this object.
@@ -180,21 +118,6 @@ public final class NetworkNamespace implements AutoCloseable {
     @Override
     public String toString() {
         return name + " " + id;
-    }
-
-    private static void unshare() throws NamespaceException {
-        int result = ProcessCalls.unshare(ProcessCalls.CLONE_NEWNET);
-        if (result < 0) {
-            throw refused("unshare CLONE_NEWNET", -result);
-        }
-    }
-
-    private static void bind(Path path) throws NamespaceException {
-        int result =
-                ProcessCalls.mount(OWN.toString(), path.toString(), "", ProcessCalls.MS_BIND, "");
-        if (result < 0) {
-            throw refused("bind mount on " + path, -result);
-        }
     }
 
     private static NamespaceId identify(int fd) throws NamespaceException {
@@ -223,23 +146,6 @@ public final class NetworkNamespace implements AutoCloseable {
                 };
         var need = reason == NamespaceException.Reason.PERMISSION ? "; needs CAP_SYS_ADMIN" : "";
         return new NamespaceException(reason, operation + ": " + Errno.describe(errno) + need);
-    }
-
-    /// Runs `work` on a thread that is never reused, because it may remain in another namespace.
-    /// The thread has exited when this returns, so it does not keep a namespace alive either.
-    private static <T, X extends Exception> T onOwnThread(String name, Work<T, ?> work)
-            throws NamespaceException, X {
-        var task = new FutureTask<T>(work::run);
-        var thread =
-                Thread.ofPlatform()
-                        .name(name + "-" + THREADS.incrementAndGet())
-                        .daemon(true)
-                        .start(task);
-        joinUninterruptibly(thread);
-        if (task.state() == Future.State.SUCCESS) {
-            return task.resultNow();
-        }
-        throw NetworkNamespace.<X>rethrown(task.exceptionNow());
     }
 
     private static void joinUninterruptibly(Thread thread) {

@@ -51,14 +51,8 @@ final class LinkCodec {
 
     static PayloadWriter set(int index, LinkSettings settings) {
         var out = header(new PayloadWriter(), index, settings.up());
-        if (settings.name() != null) {
-            out.string(RtnetlinkConstants.IFLA_IFNAME, settings.name());
-        }
         if (settings.alias() != null) {
             alias(out, settings.alias());
-        }
-        if (settings.master() != null) {
-            out.u32(RtnetlinkConstants.IFLA_MASTER, settings.master());
         }
         return initialSettings(out, settings);
     }
@@ -77,8 +71,8 @@ final class LinkCodec {
                         flags -> flags.u8(RtnetlinkConstants.IFLA_BRPORT_ISOLATED, 1));
     }
 
-    /// Creates a link that is down. The kernel accepts `alias` and `master` only for an existing
-    /// link; set these and `up` afterwards.
+    /// Creates a link that is down. The kernel accepts an alias only for an existing link, so set
+    /// the alias and `up` afterwards.
     static PayloadWriter create(NewLink link) {
         var out = header(0).string(RtnetlinkConstants.IFLA_IFNAME, link.name());
         initialSettings(out, link.settings());
@@ -105,7 +99,6 @@ final class LinkCodec {
 
     private static void kind(PayloadWriter info, NewLink link) {
         switch (link) {
-            case NewLink.Bridge _ -> info.string(RtnetlinkConstants.IFLA_INFO_KIND, "bridge");
             case NewLink.Wireguard _ -> info.string(RtnetlinkConstants.IFLA_INFO_KIND, "wireguard");
             case NewLink.Veth veth ->
                     info.string(RtnetlinkConstants.IFLA_INFO_KIND, "veth")

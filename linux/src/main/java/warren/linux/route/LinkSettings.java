@@ -10,28 +10,21 @@ import org.jspecify.annotations.Nullable;
 /// rtnetlink.linkSet(index, LinkSettings.NONE.withMtu(1420).withAlias("warren").withUp(true));
 /// ```
 ///
-/// @param name before Linux 6.2, only a link that is down can be renamed
 /// @param alias the empty text removes it
-/// @param master index of a bridge; 0 removes the link from its bridge
 public record LinkSettings(
-        @Nullable String name,
         @Nullable Integer mtu,
         @Nullable Boolean up,
         @Nullable String alias,
-        @Nullable MacAddress address,
-        @Nullable Integer master) {
+        @Nullable MacAddress address) {
     /// `IFNAMSIZ` without the terminating zero, of `include/uapi/linux/if.h`.
     public static final int MAX_NAME_BYTES = 15;
 
     /// `IFALIASZ` without the terminating zero, of `include/uapi/linux/if.h`.
     public static final int MAX_ALIAS_BYTES = 255;
 
-    public static final LinkSettings NONE = new LinkSettings(null, null, null, null, null, null);
+    public static final LinkSettings NONE = new LinkSettings(null, null, null, null);
 
     public LinkSettings {
-        if (name != null) {
-            requireName(name);
-        }
         if (alias != null && alias.getBytes(StandardCharsets.UTF_8).length > MAX_ALIAS_BYTES) {
             throw new IllegalArgumentException("alias longer than " + MAX_ALIAS_BYTES + " bytes");
         }
@@ -40,28 +33,20 @@ public record LinkSettings(
         }
     }
 
-    public LinkSettings withName(String value) {
-        return new LinkSettings(value, mtu, up, alias, address, master);
-    }
-
     public LinkSettings withMtu(int value) {
-        return new LinkSettings(name, value, up, alias, address, master);
+        return new LinkSettings(value, up, alias, address);
     }
 
     public LinkSettings withUp(boolean value) {
-        return new LinkSettings(name, mtu, value, alias, address, master);
+        return new LinkSettings(mtu, value, alias, address);
     }
 
     public LinkSettings withAlias(String value) {
-        return new LinkSettings(name, mtu, up, value, address, master);
+        return new LinkSettings(mtu, up, value, address);
     }
 
     public LinkSettings withAddress(MacAddress value) {
-        return new LinkSettings(name, mtu, up, alias, value, master);
-    }
-
-    public LinkSettings withMaster(int value) {
-        return new LinkSettings(name, mtu, up, alias, address, value);
+        return new LinkSettings(mtu, up, alias, value);
     }
 
     /// The rules of `dev_valid_name` in `net/core/dev.c`.

@@ -5,30 +5,23 @@ import org.jspecify.annotations.Nullable;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 
-/// A link to be created, with its initial `settings`. Their `name` must be null, since the link has
-/// its own `name`. Immutable.
+/// A link to be created, with its initial `settings`. Immutable.
 public sealed interface NewLink {
     String name();
 
     LinkSettings settings();
 
-    record Bridge(String name, LinkSettings settings) implements NewLink {
-        public Bridge {
-            check(name, settings);
-        }
-    }
-
     /// A kernel WireGuard device without keys or peers. `warren.linux.wireguard` configures it.
     record Wireguard(String name, LinkSettings settings) implements NewLink {
         public Wireguard {
-            check(name, settings);
+            LinkSettings.requireName(name);
         }
     }
 
     /// A pair of links; the other end is `peer`.
     record Veth(String name, LinkSettings settings, Peer peer) implements NewLink {
         public Veth {
-            check(name, settings);
+            LinkSettings.requireName(name);
         }
     }
 
@@ -48,7 +41,7 @@ public sealed interface NewLink {
             int underlay)
             implements NewLink {
         public Vxlan {
-            check(name, settings);
+            LinkSettings.requireName(name);
             if (vni < 0 || vni > 0xffffff || port <= 0 || port > 0xffff) {
                 throw new IllegalArgumentException("vni " + vni + " port " + port);
             }
@@ -70,14 +63,7 @@ public sealed interface NewLink {
         }
 
         LinkSettings settings() {
-            return new LinkSettings(null, mtu, null, null, address, null);
-        }
-    }
-
-    private static void check(String name, LinkSettings settings) {
-        LinkSettings.requireName(name);
-        if (settings.name() != null) {
-            throw new IllegalArgumentException("settings of new link " + name + " rename it");
+            return new LinkSettings(mtu, null, null, address);
         }
     }
 }

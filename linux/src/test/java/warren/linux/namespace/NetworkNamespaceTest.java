@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.namespace;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -30,7 +32,7 @@ class NetworkNamespaceTest {
     @Test
     void workRunsInsideAndTheCallerStaysOutside() throws IOException {
         var before = here();
-        try (var other = NetworkNamespace.createUnnamed()) {
+        try (var other = Namespaces.createUnnamed()) {
             var caller = Thread.currentThread();
             var inside =
                     other.run(
@@ -52,7 +54,7 @@ class NetworkNamespaceTest {
 
     @Test
     void workerThreadExitsAfterTheWork() throws IOException {
-        try (var other = NetworkNamespace.createUnnamed()) {
+        try (var other = Namespaces.createUnnamed()) {
             var thread = other.run(Thread::currentThread);
             assertFalse(thread.isAlive());
             assertFalse(thread.isVirtual());
@@ -84,7 +86,7 @@ class NetworkNamespaceTest {
 
     @Test
     void workExceptionPropagatesUnchanged() throws IOException {
-        try (var other = NetworkNamespace.createUnnamed()) {
+        try (var other = Namespaces.createUnnamed()) {
             var failure = new IOException("mine");
             var thrown =
                     assertThrows(
@@ -107,7 +109,7 @@ class NetworkNamespaceTest {
 
     @Test
     void interruptStatusIsPreserved() throws IOException {
-        try (var other = NetworkNamespace.createUnnamed()) {
+        try (var other = Namespaces.createUnnamed()) {
             Thread.currentThread().interrupt();
             assertEquals(1, other.run(() -> 1));
             assertTrue(Thread.interrupted());
@@ -115,17 +117,15 @@ class NetworkNamespaceTest {
     }
 
     @Test
-    void namespaceIsCreatedAtAPathAndRemoved() throws IOException {
+    void anOpenNamespaceOutlivesItsPath() throws IOException {
         var path = directory.resolve("wnl-made");
-        try (var made = NetworkNamespace.create(path)) {
+        try (var made = Namespaces.create(path)) {
             try (var again = NetworkNamespace.open(path)) {
                 assertEquals(made.id(), again.id());
             }
-            assertReason(Reason.EXISTS, () -> NetworkNamespace.create(path));
-            assertTrue(NetworkNamespace.remove(path));
+            Namespaces.remove(path);
             assertFalse(Files.exists(path));
             assertReason(Reason.GONE, () -> NetworkNamespace.open(path));
-            assertFalse(NetworkNamespace.remove(path));
             assertEquals(made.id(), made.run(NetworkNamespaceTest::here));
         }
     }
@@ -137,7 +137,7 @@ class NetworkNamespaceTest {
         try (var named = NetworkNamespace.open(path)) {
             assertNotEquals(here(), named.id());
         } finally {
-            assertTrue(NetworkNamespace.remove(path));
+            Namespaces.remove(path);
         }
         assertFalse(Files.exists(path));
     }
@@ -174,15 +174,13 @@ class NetworkNamespaceTest {
                         Path.of("/proc/self/ns/mnt"))) {
             assertReason(Reason.NOT_A_NAMESPACE, () -> NetworkNamespace.open(path));
         }
-        assertReason(Reason.NOT_A_NAMESPACE, () -> NetworkNamespace.remove(file));
-        assertTrue(Files.exists(file));
     }
 
     @Test
     void descriptorsAreClosed() throws IOException {
         int before = openDescriptors();
         for (int i = 0; i < 20; i++) {
-            try (var other = NetworkNamespace.createUnnamed()) {
+            try (var other = Namespaces.createUnnamed()) {
                 other.run(NetworkNamespaceTest::here);
             }
             assertReason(Reason.NOT_A_NAMESPACE, () -> NetworkNamespace.open(directory));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.namespace;
 
+import warren.linux.testing.Namespaces;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +23,7 @@ public final class TestNamespace implements AutoCloseable {
     }
 
     public static TestNamespace create() throws IOException {
-        var made = new TestNamespace(NetworkNamespace.createUnnamed());
+        var made = new TestNamespace(Namespaces.createUnnamed());
         made.ip("link set lo up");
         return made;
     }

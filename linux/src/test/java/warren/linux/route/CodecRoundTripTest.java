@@ -103,26 +103,13 @@ class CodecRoundTripTest {
     void linkSettingsAreReadAsALink() {
         var settings =
                 LinkSettings.NONE
-                        .withName("wnl0")
                         .withMtu(1420)
                         .withAlias("warren:wéb")
-                        .withMaster(9)
                         .withUp(true)
                         .withAddress(new MacAddress(7));
         var in = PayloadReader.of(LinkCodec.set(7, settings).toByteArray());
         assertEquals(
-                new Link(
-                        7,
-                        "wnl0",
-                        null,
-                        1420,
-                        true,
-                        false,
-                        new MacAddress(7),
-                        "warren:wéb",
-                        9,
-                        0,
-                        -1),
+                new Link(7, "", null, 1420, true, false, new MacAddress(7), "warren:wéb", 0, 0, -1),
                 LinkCodec.decode(in));
     }
 

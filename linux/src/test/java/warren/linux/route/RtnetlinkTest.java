@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.route;
 
+import java.net.DatagramSocket;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -136,11 +138,10 @@ class RtnetlinkTest {
 
     @Test
     void linkSetTouchesOnlyWhatItNames() throws IOException {
-        var made =
-                rtnetlink.linkAdd(new NewLink.Bridge("wnl0", LinkSettings.NONE.withAddress(MAC)));
+        here.ip("link add wnl1 address " + MAC + " type bridge");
+        var made = rtnetlink.link("wnl1");
         rtnetlink.linkSet(made.index(), LinkSettings.NONE.withMtu(1300));
         rtnetlink.linkSet(made.index(), LinkSettings.NONE.withAlias("warren"));
-        rtnetlink.linkSet(made.index(), LinkSettings.NONE.withName("wnl1"));
         rtnetlink.linkSet(made.index(), LinkSettings.NONE);
         var set =
                 new Link(
@@ -177,16 +178,17 @@ class RtnetlinkTest {
 
     @Test
     void refusedLinkLeavesNothingBehind() throws IOException {
-        var settings = LinkSettings.NONE.withMaster(4711).withAlias("warren");
-        assertThrows(
-                NetlinkException.class,
-                () -> rtnetlink.linkAdd(new NewLink.Bridge("wnl0", settings)));
+        var link = new NewLink.Vxlan("wnl0", LinkSettings.NONE.withUp(true), 7000, 4789, null, 0);
+        try (var _ = here.namespace().run(() -> new DatagramSocket(link.port()))) {
+            var refusal = assertThrows(NetlinkException.class, () -> rtnetlink.linkAdd(link));
+            assertEquals(Errno.EADDRINUSE, refusal.errno());
+        }
         assertNull(rtnetlink.link("wnl0"));
     }
 
     @Test
     void secondLinkOfANameIsRefusedAndTheFirstStays() throws IOException {
-        var link = new NewLink.Bridge("wnl0", LinkSettings.NONE);
+        var link = new NewLink.Vxlan("wnl0", LinkSettings.NONE, 7000, 4789, null, 0);
         var first = rtnetlink.linkAdd(link);
         var refusal = assertThrows(NetlinkException.class, () -> rtnetlink.linkAdd(link));
         assertEquals(Errno.EEXIST, refusal.errno());
@@ -194,13 +196,12 @@ class RtnetlinkTest {
     }
 
     @Test
-    void bridgeAndVxlanMatchIproute2() throws IOException {
-        var bridge = rtnetlink.linkAdd(new NewLink.Bridge("wnlbr", LinkSettings.NONE));
+    void vxlanMatchesIproute2() throws IOException {
         var lo = rtnetlink.link("lo").index();
         rtnetlink.linkAdd(
                 new NewLink.Vxlan(
                         "wnlvx",
-                        LinkSettings.NONE.withMaster(bridge.index()).withMtu(1230),
+                        LinkSettings.NONE.withMtu(1230),
                         7000,
                         4789,
                         IpAddress.parse("127.0.0.1"),
@@ -213,7 +214,6 @@ class RtnetlinkTest {
         assertEquals("lo", data.get("link").asString());
         assertFalse(data.get("learning").asBoolean());
         assertFalse(data.get("udp_csum").asBoolean());
-        assertEquals("wnlbr", seen.get("master").asString());
         assertEquals(1230, seen.get("mtu").asInt());
         assertEquals(1023, data.at("/port_range/high").asInt());
     }

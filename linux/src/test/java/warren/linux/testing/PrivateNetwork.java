@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.testing;
 
+import warren.linux.libc.NamespaceCalls;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,8 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import warren.linux.libc.Outcome;
-import warren.linux.libc.ProcessCalls;
 
 /// A network namespace without a name. One platform thread runs in it. When that thread exits (and
 /// the last socket is closed), the kernel removes the namespace with all its interfaces. So a test
@@ -55,7 +55,7 @@ public final class PrivateNetwork implements AutoCloseable {
     }
 
     private static int enter() throws IOException {
-        Outcome.check(ProcessCalls.unshare(ProcessCalls.CLONE_NEWNET), "unshare CLONE_NEWNET");
+        NamespaceCalls.unshare();
         Path task = Files.readSymbolicLink(Path.of("/proc/thread-self")); // PID/task/TID
         return Integer.parseInt(task.getFileName().toString());
     }

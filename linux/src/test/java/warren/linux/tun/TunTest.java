@@ -164,7 +164,7 @@ final class TunTest {
             int slot = poll.add(tun.fd(), Poll.READ);
             network.ip("link del wiotun");
             assertEquals(1, poll.await(10_000));
-            assertTrue(poll.broken(slot) && poll.readable(slot));
+            assertTrue(poll.readable(slot));
             buffer.set(JAVA_BYTE, 0, (byte) 0x45);
             for (var call :
                     new PrivateNetwork.Step[] {

@@ -90,7 +90,7 @@ public record Container(
         } catch (NamespaceException e) {
             return switch (e.reason()) {
                 case GONE, NOT_A_NAMESPACE -> null;
-                case PERMISSION, EXISTS, FAILED -> throw e;
+                case PERMISSION, FAILED -> throw e;
             };
         }
     }

@@ -212,7 +212,7 @@ public record VethAttacher(Rtnetlink host) implements Attacher {
             // container is certainly gone.
             return switch (e.reason()) {
                 case GONE, NOT_A_NAMESPACE -> false;
-                case PERMISSION, EXISTS, FAILED -> true;
+                case PERMISSION, FAILED -> true;
             };
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -49,8 +51,8 @@ class VethAttacherTest {
     /// host by a router advertisement.
     @Test
     void theHostEndStartsDown() throws IOException {
-        try (var host = NetworkNamespace.createUnnamed();
-                var inside = NetworkNamespace.createUnnamed();
+        try (var host = Namespaces.createUnnamed();
+                var inside = Namespaces.createUnnamed();
                 var attacher = host.run(() -> VethAttacher.open());
                 var links = Rtnetlink.open(host)) {
             Container container = container(inside, inside.id());
@@ -64,8 +66,8 @@ class VethAttacherTest {
     /// udev leaves an address alone if its `addr_assign_type` is 3, `NET_ADDR_SET`.
     @Test
     void bothEndsHaveExplicitMacAddresses() throws Exception {
-        try (var host = NetworkNamespace.createUnnamed();
-                var inside = NetworkNamespace.createUnnamed();
+        try (var host = Namespaces.createUnnamed();
+                var inside = Namespaces.createUnnamed();
                 var attacher = host.run(VethAttacher::open)) {
             Container container = container(inside, inside.id());
             attacher.attach(container, IPV6, NETWORK, false, 1420);
@@ -96,9 +98,9 @@ class VethAttacherTest {
     /// The kernel reuses process ids, so the path may name the namespace of another process by now.
     @Test
     void anotherNamespaceAtTheContainersPathIsLeftAlone() throws IOException {
-        try (var host = NetworkNamespace.createUnnamed();
-                var gone = NetworkNamespace.createUnnamed();
-                var other = NetworkNamespace.createUnnamed();
+        try (var host = Namespaces.createUnnamed();
+                var gone = Namespaces.createUnnamed();
+                var other = Namespaces.createUnnamed();
                 var attacher = host.run(() -> VethAttacher.open());
                 var within = Rtnetlink.open(other)) {
             Container container = container(other, gone.id());
@@ -115,8 +117,8 @@ class VethAttacherTest {
     @Test
     void aContainerMayBeOnTwoNetworks() throws IOException {
         for (boolean separateFirst : new boolean[] {true, false}) {
-            try (var host = NetworkNamespace.createUnnamed();
-                    var inside = NetworkNamespace.createUnnamed();
+            try (var host = Namespaces.createUnnamed();
+                    var inside = Namespaces.createUnnamed();
                     var attacher = host.run(VethAttacher::open);
                     var within = Rtnetlink.open(inside)) {
                 plugTwo(attacher, inside, separateFirst);
@@ -129,8 +131,8 @@ class VethAttacherTest {
 
     @Test
     void eachNetworkIsALocalSubnetWhoseTrafficUsesTheGateway() throws IOException {
-        try (var host = NetworkNamespace.createUnnamed();
-                var inside = NetworkNamespace.createUnnamed();
+        try (var host = Namespaces.createUnnamed();
+                var inside = Namespaces.createUnnamed();
                 var attacher = host.run(VethAttacher::open);
                 var within = Rtnetlink.open(inside)) {
             plugTwo(attacher, inside, false);
@@ -158,8 +160,8 @@ class VethAttacherTest {
     /// Podman's networks, which may come later, have a metric of 100.
     @Test
     void prefersAnotherNetworksDefaultRoute() throws IOException {
-        try (var host = NetworkNamespace.createUnnamed();
-                var inside = NetworkNamespace.createUnnamed();
+        try (var host = Namespaces.createUnnamed();
+                var inside = Namespaces.createUnnamed();
                 var attacher = host.run(VethAttacher::open);
                 var within = Rtnetlink.open(inside)) {
             attacher.attach(container(inside, inside.id()), IPV6, NETWORK, false, 1420);
@@ -189,8 +191,8 @@ class VethAttacherTest {
     """)
     void findsOnlyChangesThatCutAContainerOff(LinkFault expected, String script)
             throws IOException {
-        try (var host = NetworkNamespace.createUnnamed();
-                var inside = NetworkNamespace.createUnnamed();
+        try (var host = Namespaces.createUnnamed();
+                var inside = Namespaces.createUnnamed();
                 var attacher = host.run(VethAttacher::open)) {
             Container container = container(inside, inside.id());
             attacher.attach(container, IPV6, NETWORK, false, 1420);

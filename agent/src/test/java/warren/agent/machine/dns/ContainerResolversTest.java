@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.dns;
 
+import warren.linux.testing.Namespaces;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -63,7 +65,7 @@ class ContainerResolversTest {
     @BeforeEach
     void createContainer() throws Exception {
         Path path = directory.resolve("netns");
-        namespace = NetworkNamespace.create(path);
+        namespace = Namespaces.create(path);
         container =
                 new Container(
                         "(docker) 1",
@@ -99,7 +101,7 @@ class ContainerResolversTest {
         client.close();
         docker.close();
         namespace.close();
-        NetworkNamespace.remove(directory.resolve("netns"));
+        Namespaces.remove(directory.resolve("netns"));
         Eventually.holds(
                 "all quota is released",
                 () -> shared.queries().isUnused() && shared.connections().isUnused());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.dns;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -37,7 +39,7 @@ class IdleResolversTest {
     @AfterEach
     void removeNamespaces() throws IOException {
         for (Container container : containers) {
-            NetworkNamespace.remove(container.netns());
+            Namespaces.remove(container.netns());
         }
     }
 
@@ -70,7 +72,7 @@ class IdleResolversTest {
 
     private void create(String name, IpAddress address) throws IOException {
         Path path = directory.resolve(name);
-        try (NetworkNamespace namespace = NetworkNamespace.create(path)) {
+        try (NetworkNamespace namespace = Namespaces.create(path)) {
             containers.add(
                     new Container(
                             name, ContainerNames.of(name), path, namespace.id(), address, "eth0"));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.dns;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -9,13 +11,12 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import warren.linux.namespace.NetworkNamespace;
 
 @Tag("root")
 class LinuxDnsListenersTest {
     @Test
     void aMissingGatewayAddressIsNotReportedAsAPortInUse() throws Exception {
-        try (var namespace = NetworkNamespace.createUnnamed();
+        try (var namespace = Namespaces.createUnnamed();
                 var listeners =
                         new LinuxDnsListeners(
                                 (_, _, _) -> null, (_, _, _) -> null, new Random(1))) {

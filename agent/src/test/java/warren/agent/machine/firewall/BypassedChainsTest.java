@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.machine.process.Tool;
-import warren.linux.namespace.NetworkNamespace;
 import warren.linux.ruleset.RulesetReader;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -41,7 +42,7 @@ class BypassedChainsTest {
     }
 
     private static void inNamespace(Steps steps) throws IOException {
-        try (var here = NetworkNamespace.createUnnamed()) {
+        try (var here = Namespaces.createUnnamed()) {
             here.run(
                     () -> {
                         sh(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -14,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.machine.process.Tool;
 import warren.control.Diagnosis;
-import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.Nftables;
 
 /// Gossip arrives on a veth that stands in for the tunnel. Both ends are in the test's namespaces.
@@ -37,8 +38,8 @@ class DropMonitorTest {
     """)
     void blamesTheFirewallOnlyForWhatItDrops(
             boolean addressed, NftFeature missing, String hook, String code) throws IOException {
-        try (var node = NetworkNamespace.createUnnamed();
-                var peer = NetworkNamespace.createUnnamed()) {
+        try (var node = Namespaces.createUnnamed();
+                var peer = Namespaces.createUnnamed()) {
             node.run(
                     () -> ip("link add tunnel address 02:00:00:00:00:01 type veth peer name peer"));
             String peerPath = "/proc/%d/fd/%d".formatted(ProcessHandle.current().pid(), peer.fd());

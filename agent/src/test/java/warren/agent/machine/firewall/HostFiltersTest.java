@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.machine.process.Tool;
 import warren.cluster.probe.Probe;
-import warren.linux.namespace.NetworkNamespace;
 
 /// The table has counting chains exactly where the host has a firewall.
 @Tag("root")
@@ -113,7 +114,7 @@ class HostFiltersTest {
     }
 
     private void withoutFirewall(Steps steps) throws IOException {
-        try (var here = NetworkNamespace.createUnnamed();
+        try (var here = Namespaces.createUnnamed();
                 Netfilter filter = new Netfilter(directory)) {
             here.run(
                     () -> {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.machine.process.Tool;
-import warren.linux.namespace.NetworkNamespace;
 
 /// Uses real iptables in private network namespaces.
 @Tag("root")
@@ -26,7 +27,7 @@ class HostFirewallTest {
     }
 
     private static void inNamespace(Steps steps) throws IOException {
-        try (var here = NetworkNamespace.createUnnamed()) {
+        try (var here = Namespaces.createUnnamed()) {
             here.run(
                     () -> {
                         steps.run();

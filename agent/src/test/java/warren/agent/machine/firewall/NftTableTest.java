@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -25,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.machine.firewall.Rulesets.Use;
 import warren.agent.machine.process.Tool;
-import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -41,7 +42,7 @@ class NftTableTest {
 
     private void inNamespace(Steps steps) throws IOException {
         reject("nothing at all");
-        try (var here = NetworkNamespace.createUnnamed();
+        try (var here = Namespaces.createUnnamed();
                 NftTable table = newTable()) {
             here.run(
                     () -> {

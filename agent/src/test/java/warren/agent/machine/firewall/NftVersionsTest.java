@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,7 +23,6 @@ import warren.agent.machine.process.Tool;
 import warren.lab.DebianNft;
 import warren.lab.Lan;
 import warren.lab.Machine;
-import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.Nftables;
 import warren.net.IpAddress;
 
@@ -33,7 +34,7 @@ class NftVersionsTest {
     @EnumSource
     void loadsEveryVariant(DebianNft version) throws IOException {
         Nft nft = new Nft(version.program());
-        try (var here = NetworkNamespace.createUnnamed()) {
+        try (var here = Namespaces.createUnnamed()) {
             here.run(
                     () -> {
                         assertEquals(Set.of(), NftFeature.findMissing(nft));
@@ -59,7 +60,7 @@ class NftVersionsTest {
     @EnumSource
     void loadsTheContainerDnsRules(DebianNft version) throws IOException {
         Nft nft = new Nft(version.program());
-        try (var container = NetworkNamespace.createUnnamed()) {
+        try (var container = Namespaces.createUnnamed()) {
             for (ContainerDnsRules rules :
                     List.of(
                             ContainerDnsRules.DOCKER,
@@ -77,7 +78,7 @@ class NftVersionsTest {
         Nft nft = new Nft(version.program());
         List<IpAddress> replicas =
                 List.of(IpAddress.parse("10.100.1.2"), IpAddress.parse("10.100.2.2"));
-        try (var container = NetworkNamespace.createUnnamed()) {
+        try (var container = Namespaces.createUnnamed()) {
             for (int count = 0; count <= replicas.size(); count++) {
                 var translation =
                         new StableRules.Translation(
@@ -138,7 +139,7 @@ class NftVersionsTest {
         Nft writer = new Nft(version.program());
         for (DebianNft other : DebianNft.values()) {
             String reader = other.program();
-            try (var here = NetworkNamespace.createUnnamed()) {
+            try (var here = Namespaces.createUnnamed()) {
                 String listed =
                         here.run(
                                 () -> {
@@ -156,7 +157,7 @@ class NftVersionsTest {
     @EnumSource
     void anUpdateGivesTheSameElementsAsALoad(DebianNft version) throws IOException {
         Nft nft = new Nft(version.program());
-        try (var here = NetworkNamespace.createUnnamed()) {
+        try (var here = Namespaces.createUnnamed()) {
             here.run(
                     () -> {
                         NftRuleset loaded = Rulesets.FULL;
@@ -178,7 +179,7 @@ class NftVersionsTest {
     @EnumSource
     void anUpdateClosesAndOpensPendingContainersAsALoadDoes(DebianNft version) throws IOException {
         Nft nft = new Nft(version.program());
-        try (var here = NetworkNamespace.createUnnamed()) {
+        try (var here = Namespaces.createUnnamed()) {
             here.run(
                     () -> {
                         NftRuleset loaded = Rulesets.withPending(0);

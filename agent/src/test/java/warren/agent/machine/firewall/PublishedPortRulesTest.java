@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -19,7 +21,7 @@ import warren.net.IpPrefix;
 class PublishedPortRulesTest {
     @Test
     void theFirstNetworkKeepsThePortsUntilItIsDisconnected() throws IOException {
-        try (var container = NetworkNamespace.createUnnamed()) {
+        try (var container = Namespaces.createUnnamed()) {
             assertEquals(List.of("10.100.0.2"), join(container, "10.100.0.2"));
             assertEquals(List.of("10.100.0.2"), join(container, "10.100.200.2"));
             run(container, "ip address del 10.100.0.2/32 dev lo");

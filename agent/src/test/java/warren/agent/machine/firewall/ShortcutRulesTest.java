@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -24,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.Eventually;
 import warren.agent.machine.process.Tool;
 import warren.cluster.probe.Probe;
-import warren.linux.namespace.NetworkNamespace;
 import warren.linux.tun.Tun;
 import warren.net.IpAddress;
 
@@ -147,7 +148,7 @@ class ShortcutRulesTest {
     }
 
     private List<String> listAfterTraffic(String ruleset) throws IOException {
-        try (var here = NetworkNamespace.createUnnamed()) {
+        try (var here = Namespaces.createUnnamed()) {
             return here.run(
                     () -> {
                         Nft.SYSTEM.load(NO_OUTPUT + ruleset);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.kernel;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -47,7 +49,7 @@ class SocketTableTest {
 
     @BeforeEach
     void createNamespace() throws IOException {
-        namespace = NetworkNamespace.createUnnamed();
+        namespace = Namespaces.createUnnamed();
     }
 
     @ParameterizedTest
@@ -80,7 +82,7 @@ class SocketTableTest {
             String family, boolean tcp, String link, String addresses) throws IOException {
         try (Rtnetlink kernel = Rtnetlink.open(namespace)) {
             kernel.linkSet(kernel.link("lo").index(), LinkSettings.NONE.withUp(true));
-            kernel.linkAdd(new NewLink.Bridge("bare", LinkSettings.NONE));
+            kernel.linkAdd(new NewLink.Vxlan("bare", LinkSettings.NONE, 1, 4789, null, 0));
         }
         Process server = startServer(family, tcp, "SOL_SOCKET, SO_BINDTODEVICE, b'" + link + "'");
         try {

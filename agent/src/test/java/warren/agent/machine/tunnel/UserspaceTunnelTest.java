@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.tunnel;
 
+import warren.linux.testing.Namespaces;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -47,7 +49,7 @@ class UserspaceTunnelTest extends TunnelContract {
     @BeforeAll
     static void makeNamespace() throws IOException {
         Files.createDirectory(sockets());
-        try (NetworkNamespace namespace = NetworkNamespace.create(namespaceFile());
+        try (NetworkNamespace namespace = Namespaces.create(namespaceFile());
                 Rtnetlink rtnetlink = Rtnetlink.open(namespace)) {
             // A replacement warms up over loopback.
             rtnetlink.linkSet(rtnetlink.link("lo").index(), LinkSettings.NONE.withUp(true));
@@ -180,7 +182,7 @@ class UserspaceTunnelTest extends TunnelContract {
 
     @AfterAll
     static void removeNamespace() throws IOException {
-        NetworkNamespace.remove(namespaceFile());
+        Namespaces.remove(namespaceFile());
     }
 
     /// The command that runs a program in the test's network namespace, with a private `/run`.
