@@ -51,7 +51,7 @@ final class ConfigCodec {
             while (cost(rest) > room) {
                 int fitting = (room - PEER_BYTES) / PREFIX_BYTES;
                 if (fitting > 0) {
-                    List<IpPrefix> all = rest.addAllowedIps();
+                    List<IpPrefix> all = rest.allowedIps().added();
                     peers.add(withAllowedIps(rest, all.subList(0, fitting)));
                     rest =
                             PeerConfig.of(peer.publicKey())
@@ -72,11 +72,11 @@ final class ConfigCodec {
     }
 
     private static int cost(PeerConfig peer) {
-        return PEER_BYTES + peer.addAllowedIps().size() * PREFIX_BYTES;
+        return PEER_BYTES + peer.allowedIps().added().size() * PREFIX_BYTES;
     }
 
     private static PeerConfig withAllowedIps(PeerConfig peer, List<IpPrefix> some) {
-        return peer.replaceAllowedIps()
+        return peer.allowedIps().replace()
                 ? peer.withAllowedIps(some)
                 : peer.changingAllowedIps(List.of(), some);
     }
@@ -131,16 +131,19 @@ final class ConfigCodec {
         if (flags != 0) {
             out.u32(WireguardConstants.WGPEER_A_FLAGS, flags);
         }
-        if (!peer.addAllowedIps().isEmpty()) {
+        if (!peer.allowedIps().added().isEmpty()) {
             out.nested(
                     WireguardConstants.WGPEER_A_ALLOWEDIPS,
-                    list -> peer.addAllowedIps().forEach(ip -> list.nested(0, a -> prefix(a, ip))));
+                    list ->
+                            peer.allowedIps()
+                                    .added()
+                                    .forEach(ip -> list.nested(0, a -> prefix(a, ip))));
         }
     }
 
     private static int flags(PeerConfig peer) {
         return (peer.remove() ? WireguardConstants.WGPEER_F_REMOVE_ME : 0)
-                | (peer.replaceAllowedIps() ? WireguardConstants.WGPEER_F_REPLACE_ALLOWEDIPS : 0)
+                | (peer.allowedIps().replace() ? WireguardConstants.WGPEER_F_REPLACE_ALLOWEDIPS : 0)
                 | (peer.updateOnly() ? WireguardConstants.WGPEER_F_UPDATE_ONLY : 0);
     }
 

@@ -23,7 +23,7 @@ final class SingleRemovals {
     private SingleRemovals() {}
 
     static boolean has(InterfaceConfig change) {
-        return change.peers().stream().anyMatch(peer -> !peer.removeAllowedIps().isEmpty());
+        return change.peers().stream().anyMatch(peer -> !peer.allowedIps().removed().isEmpty());
     }
 
     /// The same change without single removals.
@@ -31,19 +31,19 @@ final class SingleRemovals {
     /// @param now the device's state; a prefix is removed only if that peer owns it
     static InterfaceConfig replace(InterfaceConfig change, InterfaceState now) {
         Set<IpPrefix> given = new HashSet<>();
-        change.peers().forEach(peer -> given.addAll(peer.addAllowedIps()));
+        change.peers().forEach(peer -> given.addAll(peer.allowedIps().added()));
         List<IpPrefix> taken = new ArrayList<>();
         List<PeerConfig> peers = new ArrayList<>();
         for (PeerConfig peer : change.peers()) {
             now.peer(peer.publicKey()).stream()
                     .flatMap(state -> state.allowedIps().stream())
-                    .filter(peer.removeAllowedIps()::contains)
+                    .filter(peer.allowedIps().removed()::contains)
                     .filter(prefix -> !given.contains(prefix))
                     .forEach(taken::add);
             peers.add(
-                    peer.removeAllowedIps().isEmpty()
+                    peer.allowedIps().removed().isEmpty()
                             ? peer
-                            : peer.changingAllowedIps(List.of(), peer.addAllowedIps()));
+                            : peer.changingAllowedIps(List.of(), peer.allowedIps().added()));
         }
         if (!taken.isEmpty()) {
             peers.addFirst(PeerConfig.removal(TEMPORARY_PEER));

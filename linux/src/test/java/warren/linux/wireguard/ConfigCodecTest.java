@@ -97,14 +97,17 @@ class ConfigCodecTest {
             for (PeerConfig peer : part.peers()) {
                 boolean goesOn = !peers.stream().anyMatch(it -> startsAs(it, peer));
                 assertEquals(goesOn, peer.updateOnly(), "a peer that is gone is not made again");
-                assertEquals(!goesOn, peer.replaceAllowedIps(), "what it got is kept");
+                assertEquals(!goesOn, peer.allowedIps().replace(), "what it got is kept");
             }
         }
     }
 
     private static boolean startsAs(PeerConfig whole, PeerConfig part) {
         return whole.publicKey().equals(part.publicKey())
-                && whole.addAllowedIps().getFirst().equals(part.addAllowedIps().getFirst());
+                && whole.allowedIps()
+                        .added()
+                        .getFirst()
+                        .equals(part.allowedIps().added().getFirst());
     }
 
     /// The peers that the requests describe, read as a dump: both use the same attributes.

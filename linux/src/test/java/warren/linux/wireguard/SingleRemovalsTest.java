@@ -30,7 +30,7 @@ class SingleRemovalsTest {
         List<PeerConfig> peers = replace(removal(ALPHA, ONE));
         assertEquals(3, peers.size());
         PeerConfig temporaryPeer = peers.getFirst();
-        assertEquals(List.of(ONE), temporaryPeer.addAllowedIps());
+        assertEquals(List.of(ONE), temporaryPeer.allowedIps().added());
         assertEquals(PeerConfig.removal(temporaryPeer.publicKey()), peers.get(1));
         assertEquals(PeerConfig.of(ALPHA), peers.getLast());
     }

@@ -47,13 +47,13 @@ final class UapiConfigWriter {
         if (peer.persistentKeepalive() != null) {
             out.line(UapiKey.PERSISTENT_KEEPALIVE_INTERVAL, peer.persistentKeepalive());
         }
-        if (peer.replaceAllowedIps()) {
+        if (peer.allowedIps().replace()) {
             out.flag(UapiKey.REPLACE_ALLOWED_IPS);
         }
-        for (IpPrefix prefix : peer.removeAllowedIps()) {
+        for (IpPrefix prefix : peer.allowedIps().removed()) {
             out.line(UapiKey.ALLOWED_IP, "-" + prefix);
         }
-        for (IpPrefix prefix : peer.addAllowedIps()) {
+        for (IpPrefix prefix : peer.allowedIps().added()) {
             out.line(UapiKey.ALLOWED_IP, prefix.toString());
         }
     }

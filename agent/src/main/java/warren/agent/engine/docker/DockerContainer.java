@@ -131,18 +131,7 @@ record DockerContainer(
     }
 
     DockerContainer after(String action) {
-        return new DockerContainer(
-                name,
-                state.after(action),
-                stop,
-                labels,
-                description,
-                mount,
-                networkMode,
-                resolverFiles,
-                endpoints,
-                networks,
-                options);
+        return with(state.after(action), description, endpoints);
     }
 
     /// The ID of the container whose network namespace this sidecar has joined; otherwise empty.
@@ -165,18 +154,7 @@ record DockerContainer(
     }
 
     DockerContainer with(DescriptionState next) {
-        return new DockerContainer(
-                name,
-                state,
-                stop,
-                labels,
-                next,
-                mount,
-                networkMode,
-                resolverFiles,
-                endpoints,
-                networks,
-                options);
+        return with(state, next, endpoints);
     }
 
     DockerContainer without(String networkId) {
@@ -184,16 +162,22 @@ record DockerContainer(
     }
 
     DockerContainer with(List<Endpoint> next) {
+        return with(state, description, List.copyOf(next));
+    }
+
+    /// A copy with new values for the fields that change without another inspection.
+    private DockerContainer with(
+            DockerState newState, DescriptionState newDescription, List<Endpoint> newEndpoints) {
         return new DockerContainer(
                 name,
-                state,
+                newState,
                 stop,
                 labels,
-                description,
+                newDescription,
                 mount,
                 networkMode,
                 resolverFiles,
-                List.copyOf(next),
+                newEndpoints,
                 networks,
                 options);
     }

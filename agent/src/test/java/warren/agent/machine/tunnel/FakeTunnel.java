@@ -239,13 +239,14 @@ public final class FakeTunnel implements Tunnel {
             return;
         }
         Peer peer = peers.computeIfAbsent(change.publicKey(), Peer::new);
-        if (change.replaceAllowedIps()) {
+        if (change.allowedIps().replace()) {
             peer.allowedIps.clear();
         }
-        change.removeAllowedIps().forEach(peer.allowedIps::remove);
-        if (!change.addAllowedIps().isEmpty()) {
-            peers.values().forEach(each -> change.addAllowedIps().forEach(each.allowedIps::remove));
-            peer.allowedIps.addAll(change.addAllowedIps());
+        change.allowedIps().removed().forEach(peer.allowedIps::remove);
+        if (!change.allowedIps().added().isEmpty()) {
+            peers.values()
+                    .forEach(each -> change.allowedIps().added().forEach(each.allowedIps::remove));
+            peer.allowedIps.addAll(change.allowedIps().added());
         }
         if (change.presharedKey() != null) {
             peer.presharedKey = new PresharedKey(change.presharedKey().toBytes());

@@ -72,7 +72,7 @@ class KernelTunnelTest extends TunnelContract {
         InterfaceState state = tunnel.state();
         for (PeerConfig peer : peers) {
             assertEquals(
-                    peer.addAllowedIps(),
+                    peer.allowedIps().added(),
                     state.peer(peer.publicKey()).orElseThrow().allowedIps().stream()
                             .sorted()
                             .toList());

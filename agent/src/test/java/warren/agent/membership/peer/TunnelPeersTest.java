@@ -97,8 +97,8 @@ class TunnelPeersTest {
                                 START.plusSeconds(1),
                                 wanted(alpha, List.of(FIRST), "10.100.4.0/26", "10.100.0.9/32")));
         assertTrue(change.updateOnly());
-        assertEquals(List.of(IpPrefix.parse("10.100.0.3/32")), change.removeAllowedIps());
-        assertEquals(List.of(IpPrefix.parse("10.100.0.9/32")), change.addAllowedIps());
+        assertEquals(List.of(IpPrefix.parse("10.100.0.3/32")), change.allowedIps().removed());
+        assertEquals(List.of(IpPrefix.parse("10.100.0.9/32")), change.allowedIps().added());
         assertNull(change.presharedKey());
         assertNull(change.endpoint());
     }
@@ -188,7 +188,7 @@ class TunnelPeersTest {
         List<PeerConfig> changes = switchTo(wanted, relay, true);
         assertEquals(PeerConfig.removal(alpha), changes.getFirst());
         assertEquals(relay, changes.getLast().endpoint());
-        assertEquals(wanted.allowedIps(), changes.getLast().addAllowedIps());
+        assertEquals(wanted.allowedIps(), changes.getLast().allowedIps().added());
         assertEquals(25, changes.getLast().persistentKeepalive(), "the first leaves at once");
     }
 
