@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import warren.agent.base.store.AgeFile;
+import warren.agent.membership.join.SecretFileExpiry;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +26,6 @@ import warren.agent.machine.tunnel.Tunnel;
 import warren.agent.membership.invitation.Redeemer;
 import warren.agent.membership.join.JoinDialer;
 import warren.agent.membership.join.SecretFile;
-import warren.agent.membership.join.SecretLifetimeFile;
 import warren.agent.membership.key.KeyRotation;
 import warren.agent.membership.map.EndpointInput;
 import warren.agent.membership.map.LocalEndpoints;
@@ -117,7 +119,8 @@ final class NodeMaker {
     private void saveLifetime(Identity identity, @Nullable SecretLifetime lifetime)
             throws IOException {
         if (lifetime != null) {
-            new SecretLifetimeFile(files.directory(), identity.id()).save(lifetime, host.instant());
+            new AgeFile(files.directory(), NodeFiles.SECRET_LIFETIME, identity.id())
+                    .save(SecretFileExpiry.toSave(lifetime), host.instant());
         }
     }
 
@@ -264,7 +267,8 @@ final class NodeMaker {
         startTunnel();
         JoinInitiator.Objection objection =
                 network -> joinRefusal(network, credentials, record.newest);
-        return new JoinDialer(host, credentials.cluster, credentials.secret, identity, objection)
+        return new JoinDialer(
+                        host, credentials.cluster, credentials.secret, identity, objection, null)
                 .joinPatiently(credentials.seeds.addresses(), record::above);
     }
 

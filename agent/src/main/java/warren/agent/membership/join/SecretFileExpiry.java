@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.join;
 
+import warren.agent.base.store.AgeFile;
+import warren.agent.base.store.NodeFiles;
+import warren.control.Durations;
+
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -26,11 +30,13 @@ import warren.control.SecretFileStatus;
 public final class SecretFileExpiry {
     private static final Logger LOG = System.getLogger(SecretFileExpiry.class.getName());
 
+    /// Bounds the age that a restart loses on a host whose clock starts in the past.
+    private static final Duration SAVE_INTERVAL = Duration.ofMinutes(10);
+
     private final Host host;
     private final SavedNode node;
     private final GossipLoop gossip;
-    private final SecretLifetimeFile file;
-    private final SecondCluster secondCluster;
+    private final AgeFile file;
     private final long startNanos;
 
     /// Null if no secret file created the cluster, or if no member has told this node a lifetime.
@@ -39,6 +45,7 @@ public final class SecretFileExpiry {
     /// Null unless the lifetime has a limit.
     private final @Nullable SecretSchedule schedule;
 
+    private boolean expirySaved;
     private volatile boolean stopped;
 
     public SecretFileExpiry(Host host, SavedNode node, StateDirectory directory, GossipLoop gossip)
@@ -46,9 +53,9 @@ public final class SecretFileExpiry {
         this.host = host;
         this.node = node;
         this.gossip = gossip;
-        file = new SecretLifetimeFile(directory, node.identity().id());
+        file = new AgeFile(directory, NodeFiles.SECRET_LIFETIME, node.identity().id());
         startNanos = host.nanoTime();
-        atStart = file.load(host.instant());
+        atStart = load();
         Duration limit = atStart == null ? null : atStart.limit();
         int tag = node.secrets().getFirst().tag();
         schedule =
@@ -56,7 +63,30 @@ public final class SecretFileExpiry {
                         ? null
                         : new SecretSchedule(
                                 node.identity().id(), limit, tag, atStart.age(), startNanos);
-        secondCluster = new SecondCluster(node, gossip, limit != null);
+    }
+
+    /// The content of the file `secret-lifetime`. Its label is the limit in seconds, or 0 for none.
+    public static AgeFile.Age toSave(SecretLifetime lifetime) {
+        Duration limit = lifetime.limit();
+        return new AgeFile.Age(limit == null ? 0 : limit.toSeconds(), lifetime.age());
+    }
+
+    private @Nullable SecretLifetime load() throws IOException {
+        try {
+            AgeFile.Age saved = file.load(host.instant());
+            if (saved == null) {
+                return null;
+            }
+            Duration limit =
+                    Duration.ofSeconds(Math.clamp(saved.label(), 1, Durations.MAX.toSeconds()));
+            return new SecretLifetime(saved.label() == 0 ? null : limit, saved.duration());
+        } catch (IllegalArgumentException _) {
+            LOG.log(
+                    Level.WARNING,
+                    "the secret file counts as expired, because {0} is damaged",
+                    NodeFiles.SECRET_LIFETIME);
+            return new SecretLifetime(Duration.ofSeconds(1), Duration.ofSeconds(1));
+        }
     }
 
     /// Null unless the newest secret is that of the file, and its lifetime is known.
@@ -73,8 +103,7 @@ public final class SecretFileExpiry {
     /// Whether the secret is that of the file, and this node admits no new nodes with it.
     boolean refuses(ClusterSecret secret) {
         SecretLifetime now = lifetimeNow();
-        return isOfFile(secret)
-                && ((now != null && now.hasExpired()) || secondCluster.isSuspected());
+        return isOfFile(secret) && ((now != null && now.hasExpired()) || isSecondCluster());
     }
 
     /// Call it before giving the newest secret to a new node, which could not join with a secret
@@ -97,7 +126,10 @@ public final class SecretFileExpiry {
         if (stopped || schedule == null || now == null) {
             return;
         }
-        file.update(now, host.instant());
+        if (!expirySaved) {
+            expirySaved = now.hasExpired();
+            file.update(toSave(now), host.instant(), expirySaved ? Duration.ZERO : SAVE_INTERVAL);
+        }
         List<Member> alive = gossip.view().alive();
         List<String> missing =
                 gossip.view().listed().stream()
@@ -133,10 +165,33 @@ public final class SecretFileExpiry {
 
     /// Reports a suspected second cluster, or else a file for which nobody has chosen a lifetime.
     public @Nullable Diagnosis problem() {
-        if (secondCluster.isSuspected()) {
+        if (isSecondCluster()) {
             return MemberProblems.secondCluster();
         }
         return atStart == null && isOfFile(newest()) ? MemberProblems.secretFileValid() : null;
+    }
+
+    /// Whether a rebuilt first host seems to have run `init --secret-file` again, while its old
+    /// cluster lives on. The old members then ask for their peer at this address. Anyone can
+    /// imitate
+    /// that, so the suspicion ends when the new cluster is clearly wanted.
+    private boolean isSecondCluster() {
+        return gossip.peerEpochs().isSoughtByUnknownNode() && hasRunInit() && isUnconfirmed();
+    }
+
+    /// A cluster is named after its first node. A later node of that name has the address at which
+    /// it joined as a seed.
+    private boolean hasRunInit() {
+        return node.cluster().name().equals(node.settings().name())
+                && node.settings().seeds().isEmpty();
+    }
+
+    /// A cluster is confirmed once it has other members, and someone has rotated its secret on
+    /// purpose. The rotation at the end of a limited lifetime is automatic, and confirms nothing.
+    private boolean isUnconfirmed() {
+        List<ClusterSecret> secrets = gossip.keyring().secrets();
+        return (secrets.size() <= (schedule != null ? 2 : 1) || gossip.view().listed().isEmpty())
+                && secrets.stream().anyMatch(this::isOfFile);
     }
 
     private ClusterSecret newest() {

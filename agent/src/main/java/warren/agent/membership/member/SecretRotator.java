@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.member;
 
+import warren.agent.base.store.AgeFile;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,12 +23,14 @@ import warren.control.SecretStatus;
 
 /// The thread `secret-rotation`, which carries out a [SecretSchedule]. Thread-safe.
 public final class SecretRotator {
+    private static final Logger LOG = System.getLogger(SecretRotator.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SAVE_INTERVAL = Duration.ofHours(1);
 
     private final Host host;
     private final GossipLoop gossip;
     private final Predicate<NodeId> agentless;
-    private final SecretAgeFile file;
+    private final AgeFile file;
     private final @Nullable Duration interval;
     private final Loop loop;
     private @Nullable SecretSchedule schedule;
@@ -42,7 +48,7 @@ public final class SecretRotator {
         this.agentless = agentless;
         this.host = host;
         this.gossip = gossip;
-        this.file = new SecretAgeFile(files.directory(), gossip.view().own().id());
+        this.file = new AgeFile(files.directory(), NodeFiles.SECRET_AGE, gossip.view().own().id());
         this.interval = interval;
         this.loop = host.loop("secret-rotation", this::check);
     }
@@ -50,15 +56,26 @@ public final class SecretRotator {
     /// Call it once, after gossip has started.
     public void start() throws IOException {
         if (interval == null) {
-            file.delete();
+            file.delete(); // the age starts at zero when rotation is enabled again
             return;
         }
         int tag = gossip.keyring().newest().tag();
-        Duration age = file.load(tag, host.instant());
+        Duration age = savedAge(tag);
         schedule =
                 new SecretSchedule(gossip.view().own().id(), interval, tag, age, host.nanoTime());
         check(host.nanoTime());
         loop.start();
+    }
+
+    /// Zero if the age is unknown. That only delays one rotation, so errors do not stop the node.
+    private Duration savedAge(int tag) {
+        try {
+            AgeFile.Age saved = file.load(host.instant());
+            return saved != null && saved.label() == tag ? saved.duration() : Duration.ZERO;
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.log(Level.WARNING, "secret age restarts at zero reason={0}", e.getMessage());
+            return Duration.ZERO;
+        }
     }
 
     public void stop() {
@@ -96,7 +113,7 @@ public final class SecretRotator {
                         age.toSeconds(),
                         decision.dueIn().toSeconds(),
                         decision.waiting());
-        file.update(tag, age, host.instant());
+        file.update(new AgeFile.Age(tag, age), host.instant(), SAVE_INTERVAL);
         if (decision.shouldRotate()) {
             gossip.secrets().rotateIfNewest(tag);
         }

@@ -50,14 +50,14 @@ public final class AccessControl {
     public AccessControl(
             StateDirectory state, RuntimeBackup backup, NodeId self, RandomGenerator random)
             throws IOException {
-        GrantsFile file = new GrantsFile(state, NodeFiles.GRANTS, self);
+        GrantsFile file = new GrantsFile(self);
         backup.protect(
                 state,
                 NodeFiles.GRANTS,
                 file::parse,
                 "check that all nodes with access rules are connected");
-        this.issued = new IssuedGrants(file, random);
-        this.held = new HeldGrants(new GrantsFile(backup.directory(), HELD, self));
+        this.issued = new IssuedGrants(file.in(state, NodeFiles.GRANTS), random);
+        this.held = new HeldGrants(file.in(backup.directory(), HELD));
     }
 
     /// What the ruleset for this map has to admit. Changes nothing.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
-import java.io.IOException;
+import warren.agent.base.store.StateFile;
+
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -16,14 +17,12 @@ import warren.cluster.store.StateFiles;
 /// grants } …` in the frame of [StateFiles].
 ///
 /// @param self an older version's `leave` keeps the file, so that of another node counts as empty
-record GrantsFile(StateDirectory directory, String name, NodeId self) {
+record GrantsFile(NodeId self) {
     private static final int KIND = 'g';
     private static final String TITLE = "grants file";
 
-    /// @throws IllegalArgumentException if it is damaged
-    Map<NodeId, Set<NamedAddress>> load() throws IOException {
-        byte[] file = directory.read(name);
-        return file == null ? Map.of() : parse(file);
+    StateFile<Map<NodeId, Set<NamedAddress>>> in(StateDirectory directory, String name) {
+        return new StateFile<>(directory, name, Map.of(), this::parse, this::encode);
     }
 
     Map<NodeId, Set<NamedAddress>> parse(byte[] file) {
@@ -39,13 +38,9 @@ record GrantsFile(StateDirectory directory, String name, NodeId self) {
         return writer.equals(self) ? all : Map.of();
     }
 
-    void save(Map<NodeId, Set<NamedAddress>> all) throws IOException {
-        if (all.isEmpty()) {
-            directory.delete(name);
-            return;
-        }
+    private byte[] encode(Map<NodeId, Set<NamedAddress>> all) {
         WireWriter out = new WireWriter().put(self);
         all.forEach((node, grants) -> out.put(node).put(GrantCodec.encode(grants)));
-        directory.write(name, StateFiles.seal(KIND, out));
+        return StateFiles.seal(KIND, out);
     }
 }

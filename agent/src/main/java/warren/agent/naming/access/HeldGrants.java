@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import warren.agent.base.store.StateFile;
+
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -17,20 +17,14 @@ import warren.cluster.node.NodeId;
 /// The grants that this node holds. They are saved until the host reboots, so that a restarted
 /// agent keeps admitting their addresses. Confined to the reconcile loop.
 final class HeldGrants {
-    private static final Logger LOG = System.getLogger(HeldGrants.class.getName());
 
-    private final GrantsFile file;
+    private final StateFile<Map<NodeId, Set<NamedAddress>>> file;
     private final Map<NodeId, GrantSession> sessions = new TreeMap<>();
-    private Map<NodeId, Set<NamedAddress>> saved = Map.of();
 
-    HeldGrants(GrantsFile file) throws IOException {
+    HeldGrants(StateFile<Map<NodeId, Set<NamedAddress>>> file) throws IOException {
         this.file = file;
-        try {
-            saved = file.load();
-        } catch (IllegalArgumentException e) { // they are requested again
-            LOG.log(Level.WARNING, "saved grants ignored reason={0}", e.getMessage());
-        }
-        saved.forEach((issuer, grants) -> sessions.put(issuer, new GrantSession(grants)));
+        file.loadUnlessDamaged() // lost grants are requested again
+                .forEach((issuer, grants) -> sessions.put(issuer, new GrantSession(grants)));
     }
 
     GrantSession session(NodeId issuer) {
@@ -61,16 +55,8 @@ final class HeldGrants {
     ///
     /// @param gone nodes whose sessions end. If such a node returns, it recalls what it has issued
     void commit(Predicate<NodeId> gone) throws IOException {
-        Map<NodeId, Set<NamedAddress>> next = select((_, _) -> true);
-        if (!next.equals(saved)) {
-            try {
-                file.save(next);
-                saved = next;
-            } catch (IOException e) { // an outdated file would admit too much
-                file.save(Map.of());
-                saved = Map.of();
-                LOG.log(Level.WARNING, "grants not saved reason={0}", e.getMessage());
-            }
+        if (!file.trySave(select((_, _) -> true))) {
+            file.save(Map.of()); // an outdated file would admit too much
         }
         sessions.values().forEach(GrantSession::committed);
         sessions.keySet().removeIf(gone);

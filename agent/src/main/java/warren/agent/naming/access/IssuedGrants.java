@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import warren.agent.base.store.StateFile;
+
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +24,7 @@ final class IssuedGrants {
     /// are kept. Ephemeral nodes would make them pile up without this limit.
     static final int MAX_DROPPED_HOLDERS = 1024;
 
-    private final GrantsFile file;
+    private final StateFile<Map<NodeId, Set<NamedAddress>>> file;
     private final RandomGenerator random;
     private final Map<NodeId, Long> tokens = new HashMap<>();
     private Map<NodeId, Set<NamedAddress>> byHolder;
@@ -30,7 +32,8 @@ final class IssuedGrants {
     /// The holders that the member table has dropped, the earliest first.
     private final SequencedSet<NodeId> droppedHolders = new LinkedHashSet<>();
 
-    IssuedGrants(GrantsFile file, RandomGenerator random) throws IOException {
+    IssuedGrants(StateFile<Map<NodeId, Set<NamedAddress>>> file, RandomGenerator random)
+            throws IOException {
         this.file = file;
         this.random = random;
         this.byHolder = file.load();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import warren.agent.base.store.StateFile;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -45,7 +47,7 @@ class GrantProtocolTest {
 
     private final Random random = new Random(SEED);
     private final List<byte[]> network = new ArrayList<>();
-    private GrantsFile file;
+    private StateFile<Map<NodeId, Set<NamedAddress>>> file;
     private IssuedGrants issuer;
     private GrantSession holder = new GrantSession(Set.of());
     private Set<NamedAddress> names = Set.of();
@@ -62,7 +64,7 @@ class GrantProtocolTest {
         for (int number = 0; number < count; number++) {
             byHolder.put(new NodeId(0, number), web);
         }
-        file = new GrantsFile(StateDirectory.open(directory), "grants", new NodeId(2, 2));
+        file = new GrantsFile(new NodeId(2, 2)).in(StateDirectory.open(directory), "grants");
         file.save(byHolder);
         issuer = new IssuedGrants(file, random);
 
@@ -76,7 +78,7 @@ class GrantProtocolTest {
 
     @Test
     void theIssuerHasSavedWhateverTheHolderAdmits(@TempDir Path directory) throws IOException {
-        file = new GrantsFile(StateDirectory.open(directory), "grants", new NodeId(2, 2));
+        file = new GrantsFile(new NodeId(2, 2)).in(StateDirectory.open(directory), "grants");
         issuer = new IssuedGrants(file, random);
         for (int round = 0; round < 40; round++) {
             for (int step = 0; step < 300; step++) {

@@ -63,7 +63,9 @@ final class GrantSamplesTest {
 
     private Map<NodeId, Set<NamedAddress>> load(String sample, String file) throws IOException {
         NodeId self = NodeId.parse(StateSamples.id(gateway()));
-        return new GrantsFile(StateSamples.copy(sample, directory).directory(), file, self).load();
+        return new GrantsFile(self)
+                .in(StateSamples.copy(sample, directory).directory(), file)
+                .load();
     }
 
     private Map<NodeId, Set<NamedAddress>> grantWithNodeA(String name, String address) {
