@@ -34,7 +34,8 @@ public final class ShareSamples {
                         new ShareLabel("traefik,VIRTUAL_"),
                         List.of(new Port(80, "tcp"), new Port(53, "udp"), new Port(9, "sctp")),
                         new TreeMap<>(Map.of("traefik.enable", "true")),
-                        List.of("VIRTUAL_HOST=shop.example"));
+                        List.of("VIRTUAL_HOST=shop.example"),
+                        0);
         print("description", description.encode());
 
         var request = new DescriptionMessage.Request("0123456789ab", -2, 1024);

@@ -145,7 +145,8 @@ final class BugReport {
                         stream,
                         stream,
                         console.socket(),
-                        console.config());
+                        console.config(),
+                        null);
         int code = Commands.run(captured, command.split(" "));
         add("warren " + command, () -> output.toString(UTF_8));
         return code;

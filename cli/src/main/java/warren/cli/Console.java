@@ -35,12 +35,9 @@ record Console(
         Path socket,
         @Nullable Path config,
         @Nullable Path descriptors) {
-    Console(InputStream in, PrintStream out, PrintStream err, Path socket, @Nullable Path config) {
-        this(in, out, err, socket, config, null);
-    }
 
     Console(InputStream in, PrintStream out, PrintStream err, Path socket) {
-        this(in, out, err, socket, null);
+        this(in, out, err, socket, null, null);
     }
 
     static Console ofProcess() {

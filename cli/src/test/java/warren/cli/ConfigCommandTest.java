@@ -100,7 +100,8 @@ final class ConfigCommandTest {
                         out,
                         out,
                         directory.resolve("agent.sock"),
-                        file());
+                        file(),
+                        null);
         assertEquals(exit, Commands.run(console, arguments), () -> bytes.toString(UTF_8));
         return bytes.toString(UTF_8).replace(directory + "/", "");
     }

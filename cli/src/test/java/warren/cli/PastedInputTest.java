@@ -42,7 +42,8 @@ final class PastedInputTest {
                                     .replace("T", wrapped);
             byte[] bytes = text.getBytes(Charset.forName(pick("UTF-8", "UTF-16LE", "UTF-16BE")));
             String read = new TokenSource(console(new ByteArrayInputStream(bytes))).read("-");
-            assertEquals(token, new JoinRequest(read, null, List.of()).token(), text);
+            assertEquals(
+                    token, new JoinRequest(read, null, List.of(), false, null, null).token(), text);
             assertTrue(TokenSource.looksLikeToken(text), text);
         }
     }
@@ -110,7 +111,12 @@ final class PastedInputTest {
     private Console console(InputStream in) {
         PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
         return new Console(
-                in, out, out, directory.resolve("agent.sock"), directory.resolve("agent.conf"));
+                in,
+                out,
+                out,
+                directory.resolve("agent.sock"),
+                directory.resolve("agent.conf"),
+                null);
     }
 
     private String token() {

@@ -12,8 +12,4 @@ import org.jspecify.annotations.Nullable;
 /// @param ifname the name of its interface; null for `eth0`
 public record AttachRequest(
         String name, String netns, @Nullable String address, @Nullable String ifname)
-        implements Message {
-    public AttachRequest(String name, String netns, @Nullable String address) {
-        this(name, netns, address, null);
-    }
-}
+        implements Message {}

@@ -17,9 +17,6 @@ public record InitRequest(
         List<String> endpoints,
         boolean allowOverlap)
         implements Message {
-    public InitRequest(@Nullable String name, @Nullable String network, List<String> endpoints) {
-        this(name, network, endpoints, false);
-    }
 
     public InitRequest {
         endpoints = List.copyOf(endpoints);

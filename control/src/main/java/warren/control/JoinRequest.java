@@ -28,10 +28,6 @@ public record JoinRequest(
     public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
     public static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
-    public JoinRequest(String token, @Nullable String name, List<String> endpoints) {
-        this(token, name, endpoints, false, null, null);
-    }
-
     public JoinRequest {
         token = TokenText.clean(token);
         endpoints = List.copyOf(endpoints);

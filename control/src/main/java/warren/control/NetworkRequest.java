@@ -9,8 +9,4 @@ import org.jspecify.annotations.Nullable;
 /// @param subnet an isolated subnet in CIDR notation; null to pick a free one
 /// @param internal whether Docker gives the containers no external access
 public record NetworkRequest(String name, @Nullable String subnet, boolean internal)
-        implements Message {
-    public NetworkRequest(String name) {
-        this(name, null, false);
-    }
-}
+        implements Message {}

@@ -19,16 +19,7 @@ public record Placement(
         @Nullable String name,
         @Nullable Boolean external)
         implements Message {
-    public static final Placement NONE = new Placement(Kind.UNKNOWN, null, null);
-
-    public Placement(Kind kind, @Nullable String owner, @Nullable State state) {
-        this(kind, owner, state, null);
-    }
-
-    public Placement(
-            Kind kind, @Nullable String owner, @Nullable State state, @Nullable String name) {
-        this(kind, owner, state, name, null);
-    }
+    public static final Placement NONE = new Placement(Kind.UNKNOWN, null, null, null, null);
 
     public Placement withExternal(boolean hasAccess) {
         return new Placement(kind, owner, state, name, hasAccess);

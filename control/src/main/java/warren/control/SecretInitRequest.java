@@ -23,10 +23,6 @@ public record SecretInitRequest(
         secret = TokenText.clean(secret);
     }
 
-    public SecretInitRequest(InitRequest init, String secret) {
-        this(init, secret, null, false);
-    }
-
     @Override
     public String toString() {
         return "SecretInitRequest[init=" + init + ", secret=(redacted)]";

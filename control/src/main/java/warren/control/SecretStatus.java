@@ -34,14 +34,9 @@ public record SecretStatus(
     public record Schedule(
             long intervalSeconds, long ageSeconds, long dueInSeconds, @Nullable String waiting) {}
 
-    public SecretStatus(
-            int epoch, int alive, int ready, List<Waiting> waiting, List<NodeRef> evicted) {
-        this(epoch, alive, ready, waiting, evicted, null);
-    }
-
     public SecretStatus(int epoch, int alive, List<Waiting> waiting, List<NodeRef> evicted) {
         int missing = (int) waiting.stream().filter(Waiting::alive).count();
-        this(epoch, alive, alive - missing, waiting, evicted);
+        this(epoch, alive, alive - missing, waiting, evicted, null);
     }
 
     public SecretStatus {

@@ -166,11 +166,11 @@ class JsonTest {
 
     @Test
     void everyRequestRoundTrips() throws MalformedJsonException {
-        InitRequest init = new InitRequest("alpha", null, List.of("host:1"));
+        InitRequest init = new InitRequest("alpha", null, List.of("host:1"), false);
         assertEquals(init, Message.read(InitRequest.class, init.json()));
-        JoinRequest join = new JoinRequest("warren1.x", null, List.of());
+        JoinRequest join = new JoinRequest("warren1.x", null, List.of(), false, null, null);
         assertEquals(join, Message.read(JoinRequest.class, join.json()));
-        AttachRequest attach = new AttachRequest("c1", "/run/netns/c1", "10.100.0.3");
+        AttachRequest attach = new AttachRequest("c1", "/run/netns/c1", "10.100.0.3", null);
         assertEquals(attach, Message.read(AttachRequest.class, attach.json()));
         AttachRequest named = new AttachRequest("c1", "/run/netns/c1", null, "eth1");
         assertEquals(named, Message.read(AttachRequest.class, named.json()));
@@ -210,7 +210,10 @@ class JsonTest {
     @Test
     void secretsAreNotInTheTextForms() {
         assertFalse(new Token("secret").toString().contains("secret"));
-        assertFalse(new JoinRequest("secret", "n", List.of()).toString().contains("secret"));
+        assertFalse(
+                new JoinRequest("secret", "n", List.of(), false, null, null)
+                        .toString()
+                        .contains("secret"));
     }
 
     @Test

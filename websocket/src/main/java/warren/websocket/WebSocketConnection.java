@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.websocket;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.util.stream.Stream;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -92,10 +95,10 @@ final class WebSocketConnection {
         return connection;
     }
 
-    /// Runs the server's side of the opening handshake. For other requests, see [PlainRequests].
+    /// Runs the server's side of the opening handshake. For other requests, see [#plainResponse].
     static WebSocketConnection accept(InputStream in, OutputStream out) throws IOException {
         byte[] head = HttpHead.read(in);
-        byte[] response = PlainRequests.response(head);
+        byte[] response = plainResponse(head);
         if (response != null) {
             out.write(response);
             throw new ProtocolException("not a WebSocket request");
@@ -223,5 +226,25 @@ final class WebSocketConnection {
         public InetSocketAddress getRemoteSocketAddress(WebSocket unused) {
             throw new UnsupportedOperationException();
         }
+    }
+
+    /// The response to a plain HTTP request, such as a load balancer's health check. Null if the
+    /// request asks for a WebSocket upgrade.
+    private static byte @Nullable [] plainResponse(byte[] head) {
+        if (HttpHead.values(head, "Upgrade").contains("websocket")) {
+            return null;
+        }
+        String request = new String(head, ISO_8859_1);
+        String status;
+        if (!HttpHead.values(head, "Sec-WebSocket-Key").isEmpty()) {
+            // A reverse proxy has removed the client's Upgrade header.
+            status = "426 Upgrade Required\r\nUpgrade: websocket";
+        } else if (Stream.of("GET ", "HEAD ", "OPTIONS ").anyMatch(request::startsWith)) {
+            status = "200 OK\r\nCache-Control: no-store";
+        } else {
+            status = "404 Not Found";
+        }
+        return ("HTTP/1.1 " + status + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
+                .getBytes(ISO_8859_1);
     }
 }

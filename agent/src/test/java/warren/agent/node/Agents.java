@@ -104,7 +104,7 @@ final class Agents implements AutoCloseable {
 
     Agent init(String name) throws IOException {
         Agent agent = new Agent(name);
-        agent.daemon.init(new InitRequest(name, null, List.of()));
+        agent.daemon.init(new InitRequest(name, null, List.of(), false));
         return agent;
     }
 
@@ -131,7 +131,13 @@ final class Agents implements AutoCloseable {
     Agent joinEphemeral(String name, Agent member, Duration forgetAfter) throws IOException {
         Agent agent = new Agent(name);
         JoinRequest join =
-                new JoinRequest(member.daemon.call(Routes.TOKEN).token(), name, List.of());
+                new JoinRequest(
+                        member.daemon.call(Routes.TOKEN).token(),
+                        name,
+                        List.of(),
+                        false,
+                        null,
+                        null);
         agent.daemon.call(Routes.JOIN_EPHEMERAL, Agents.ephemeral(join, forgetAfter.toSeconds()));
         return agent;
     }
@@ -257,7 +263,7 @@ final class Agents implements AutoCloseable {
 
         private void join(String token) {
             try {
-                join(new JoinRequest(token, name, List.of()));
+                join(new JoinRequest(token, name, List.of(), false, null, null));
             } catch (IOException e) {
                 throw new UncheckedIOException(name, e);
             }

@@ -45,8 +45,11 @@ class ClockSetBackTest {
         b = NodeMain.on(lan.machine("b", 2));
         a.startAgent();
         b.startAgent();
-        a.control().init(new InitRequest("a", null, List.of()));
-        b.control().join(new JoinRequest(a.control().token().token(), "b", List.of()));
+        a.control().init(new InitRequest("a", null, List.of(), false));
+        b.control()
+                .join(
+                        new JoinRequest(
+                                a.control().token().token(), "b", List.of(), false, null, null));
         Eventually.holds("a sees b", () -> state(a).equals("alive"));
     }
 

@@ -256,7 +256,7 @@ class CniPluginTest extends PluginTest {
     /// return with an error."
     @Test
     void refusesAnExistingInterface() throws IOException {
-        agent.daemon().call(Routes.ATTACH, new AttachRequest("mine", NETNS, null));
+        agent.daemon().call(Routes.ATTACH, new AttachRequest("mine", NETNS, null, null));
         call("ADD").fail(CONTAINER, "taken");
         assertEquals(List.of("mine"), containers().stream().map(ContainerStatus::name).toList());
         assertEquals(2, inUse());

@@ -32,7 +32,9 @@ class DaemonLockTest {
                 new Daemon(stallingHost(), config, directory.resolve("agent.conf"), files)) {
             Thread check = Thread.ofPlatform().start(daemon::start);
             Await.until("the state check stalls", kernel::hasQueuedThreads);
-            var init = new FutureTask<>(() -> daemon.init(new InitRequest("n", null, List.of())));
+            var init =
+                    new FutureTask<>(
+                            () -> daemon.init(new InitRequest("n", null, List.of(), false)));
             Thread caller = Thread.ofPlatform().start(init);
             Await.until(
                     "init waits or ends",

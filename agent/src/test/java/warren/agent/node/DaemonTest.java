@@ -38,7 +38,10 @@ class DaemonTest {
             IOException e =
                     assertThrows(
                             IOException.class,
-                            () -> daemon.init(new InitRequest("n", "198.18.0.0/16", List.of())));
+                            () ->
+                                    daemon.init(
+                                            new InitRequest(
+                                                    "n", "198.18.0.0/16", List.of(), false)));
             assertTrue(String.valueOf(e.getMessage()).contains("cannot listen"), e.getMessage());
             assertEquals(Status.State.UNINITIALISED, daemon.status().state());
             assertNull(files.load());

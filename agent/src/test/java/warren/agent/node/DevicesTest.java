@@ -626,7 +626,7 @@ class DevicesTest {
         assertFalse(gateway.rawText().contains("wrdev"));
 
         Files.writeString(gateway.file("devices.json"), left);
-        gateway.daemon().init(new InitRequest("again", null, List.of()));
+        gateway.daemon().init(new InitRequest("again", null, List.of(), false));
 
         assertEquals(List.of(), names());
     }

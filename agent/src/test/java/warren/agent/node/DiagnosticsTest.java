@@ -257,7 +257,9 @@ class DiagnosticsTest {
         agents.network().connect((from, to) -> from != b.host() && to != b.host());
         b.leave(new LeaveRequest(true));
         agents.unite();
-        b.join(new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "b", List.of()));
+        b.join(
+                new JoinRequest(
+                        a.daemon().call(Routes.TOKEN).token(), "b", List.of(), false, null, null));
         agents.pass(Duration.ofSeconds(40));
         String handle = old.substring(0, 8);
         for (Agents.Agent each : agents.all()) {

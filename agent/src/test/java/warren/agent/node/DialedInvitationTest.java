@@ -55,7 +55,7 @@ final class DialedInvitationTest {
         b = agents.host("b", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
         c = agents.host("c", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
         server = agents.host("server", internet, MemoryInternet.Uplink.PUBLIC);
-        old.daemon().init(new InitRequest("old", null, List.of()));
+        old.daemon().init(new InitRequest("old", null, List.of(), false));
         join(b, invite(old).invitation());
         join(c, invite(old).invitation());
         pass(30);
@@ -76,7 +76,7 @@ final class DialedInvitationTest {
 
     @CanIgnoreReturnValue
     private static Membership join(Agents.Agent agent, String invitation) throws IOException {
-        return agent.join(new JoinRequest(invitation, agent.name(), List.of()));
+        return agent.join(new JoinRequest(invitation, agent.name(), List.of(), false, null, null));
     }
 
     private void assertNoLongerDials(Agents.Agent issuer) throws IOException {

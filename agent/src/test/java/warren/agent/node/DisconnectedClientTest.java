@@ -31,12 +31,12 @@ final class DisconnectedClientTest {
             MemoryInternet internet = agents.network().useInternet();
             Agent entry = agents.host("entry", internet, Uplink.PUBLIC);
             entry.configure("websocket = 443");
-            entry.daemon().init(new InitRequest("entry", null, List.of()));
+            entry.daemon().init(new InitRequest("entry", null, List.of(), false));
             String token = entry.daemon().call(Routes.TOKEN).token();
             Agent member = agents.host("member", internet, Uplink.PUBLIC);
             Agent client = agents.host("client", internet, Uplink.SYMMETRIC_NAT);
             for (Agent agent : List.of(member, client)) {
-                agent.join(new JoinRequest(token, agent.name(), List.of()));
+                agent.join(new JoinRequest(token, agent.name(), List.of(), false, null, null));
             }
             internet.connect(client.host(), Uplink.HTTPS_ONLY);
             agents.pass(Duration.ofMinutes(1));

@@ -280,7 +280,8 @@ class DiscoveryAgentsTest {
                                         two.share(),
                                         two.ports(),
                                         two.labels(),
-                                        two.variables())
+                                        two.variables(),
+                                        0)
                                 .encode()),
                 Readiness.READY);
         NodeId stopped = b.daemon().running().components().core.self();

@@ -350,7 +350,13 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         agents.destroy(runner(Duration.ofMinutes(10)));
         Agent replacement = agents.new Agent("replacement");
         replacement.join(
-                new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "runner", List.of()));
+                new JoinRequest(
+                        a.daemon().call(Routes.TOKEN).token(),
+                        "runner",
+                        List.of(),
+                        false,
+                        null,
+                        null));
         pass(30);
 
         assertTrue(a.daemon().call(Routes.WHY, new WhyRequest(null, "runner")).good());
@@ -386,7 +392,7 @@ class EphemeralNodesTest extends TwoPermanentNodes {
                 a.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
                         .invitation();
-        JoinRequest join = new JoinRequest(invitation, null, List.of());
+        JoinRequest join = new JoinRequest(invitation, null, List.of(), false, null, null);
 
         assertTrue(
                 runner.daemon()
@@ -432,7 +438,9 @@ class EphemeralNodesTest extends TwoPermanentNodes {
                         .invitation();
         assertTrue(
                 runner.daemon()
-                        .call(Routes.JOIN, new JoinRequest(invitation, null, List.of()))
+                        .call(
+                                Routes.JOIN,
+                                new JoinRequest(invitation, null, List.of(), false, null, null))
                         .changed());
         c.attach();
         agents.settle();

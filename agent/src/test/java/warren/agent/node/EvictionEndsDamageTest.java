@@ -300,11 +300,13 @@ final class EvictionEndsDamageTest {
 
     private void assertNewNetworksWork() throws IOException {
         for (String name : networks(a)) {
-            a.daemon().call(Routes.REMOVE_NETWORK, new NetworkRequest(name));
+            a.daemon().call(Routes.REMOVE_NETWORK, new NetworkRequest(name, null, false));
         }
         for (String name : ExtremeGossip.NETWORKS) {
             agents.pass(Duration.ofSeconds(1));
-            agents.any().daemon().call(Routes.CREATE_NETWORK, new NetworkRequest(name));
+            agents.any()
+                    .daemon()
+                    .call(Routes.CREATE_NETWORK, new NetworkRequest(name, null, false));
         }
         agents.pass(Duration.ofSeconds(1));
         for (Agents.Agent agent : agents.all()) {

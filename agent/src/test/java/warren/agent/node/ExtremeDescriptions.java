@@ -37,7 +37,8 @@ final class ExtremeDescriptions {
                         new ShareLabel(text()),
                         ports,
                         new TreeMap<>(Map.of(text(), "x".repeat(6000))),
-                        List.of(text()));
+                        List.of(text()),
+                        0);
         description = Objects.requireNonNull(EncodedDescription.of(content.encode()));
         own.set(List.of(description));
         kinds.expect(DescriptionMessage.class);

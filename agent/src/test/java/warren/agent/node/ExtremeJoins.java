@@ -77,7 +77,7 @@ final class ExtremeJoins {
         SavedNode target = victim.saved();
         Identity joiner = Identity.generate(values.random());
         NodeRecord record = gossip.record(target.own(), joiner);
-        new JoinDialer(bad.host(), cluster, target.secrets().getFirst(), joiner, _ -> null)
+        new JoinDialer(bad.host(), cluster, target.secrets().getFirst(), joiner, _ -> null, null)
                 .join(JoinAddress.tcp(Rejoiner.addresses(target.own())), _ -> record);
         kinds.handled(JoinMessage.Present.class);
     }

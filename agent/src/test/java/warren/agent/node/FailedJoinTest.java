@@ -55,7 +55,14 @@ class FailedJoinTest {
         member = agents.init("member");
         late = agents.new Agent("late");
         untouched = late.text();
-        join = new JoinRequest(member.daemon().call(Routes.TOKEN).token(), "late", List.of());
+        join =
+                new JoinRequest(
+                        member.daemon().call(Routes.TOKEN).token(),
+                        "late",
+                        List.of(),
+                        false,
+                        null,
+                        null);
     }
 
     @AfterEach
@@ -112,7 +119,7 @@ class FailedJoinTest {
     void anInvitationOfAReplacedIssuerNeedsANewInvitation() throws IOException {
         JoinRequest old = invitation();
         member.leave(new LeaveRequest(true));
-        member.daemon().init(new InitRequest("member", null, List.of()));
+        member.daemon().init(new InitRequest("member", null, List.of(), false));
         assertFailure(old, "another node answers at the issuer's address", "warren invite");
     }
 
@@ -138,7 +145,7 @@ class FailedJoinTest {
                                 List.of(HostPort.parse("[2001:db8::7]", 51820)))
                         .encode();
         assertFailure(
-                new JoinRequest(v6, "late", List.of()),
+                new JoinRequest(v6, "late", List.of(), false, null, null),
                 "this host and the member share no IP version",
                 "both IPv4 and IPv6");
     }
@@ -149,7 +156,10 @@ class FailedJoinTest {
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
                         .invitation(),
                 "late",
-                List.of());
+                List.of(),
+                false,
+                null,
+                null);
     }
 
     /// Checks the refusal, and that `status` repeats its parts.

@@ -37,7 +37,7 @@ import warren.linux.namespace.NetworkNamespace;
 @Timeout(300)
 @Tag("long")
 class FailedStartTest {
-    private static final InitRequest INIT = new InitRequest("late", null, List.of());
+    private static final InitRequest INIT = new InitRequest("late", null, List.of(), false);
 
     @AutoClose private static Lan lan;
     private static WarrenNode late;
@@ -136,7 +136,7 @@ class FailedStartTest {
     void refusesAnUnreachableEndpoint() throws IOException {
         for (String endpoint :
                 List.of("::1", "127.0.0.1:51820", "0.0.0.0", "224.0.0.1", "[fe80::1]:1")) {
-            InitRequest init = new InitRequest("late", null, List.of(endpoint));
+            InitRequest init = new InitRequest("late", null, List.of(endpoint), false);
             RefusedException e =
                     assertThrows(RefusedException.class, () -> late.control().init(init), endpoint);
             assertFalse(e.problem().cause().isBlank(), endpoint);

@@ -44,7 +44,7 @@ final class ForgedReservationTest {
     void aRestartBeforeTheCorrectionDoesNotAdoptIt() throws IOException {
         var liar = new MaliciousMember(b, new Random(~seed));
         liar.send(a, liar.gossip.networks(a.saved().own(), List.of(forged)));
-        a.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("front"));
+        a.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("front", null, false));
         assertEquals(-1, table(a).reservedBy(forged.node()), "it is not corrected yet");
 
         a.kill();

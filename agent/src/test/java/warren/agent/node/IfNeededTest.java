@@ -52,23 +52,26 @@ class IfNeededTest extends TwoPermanentNodes {
     @Test
     void init() throws IOException {
         Agents.Agent c = agents.new Agent("c");
-        var request = new InitRequest("c", "10.77.0.0/16", List.of("c.example"));
+        var request = new InitRequest("c", "10.77.0.0/16", List.of("c.example"), false);
         var outcomes = twice(c, Routes.INIT_IF_NEEDED, request);
         assertEquals(outcomes.getFirst().get().withAlreadyMember(), outcomes.getLast().get());
 
         assertRefused("already", c, Routes.INIT, request);
-        assertRefused("renamed", c, Routes.INIT_IF_NEEDED, new InitRequest("d", null, List.of()));
+        assertRefused(
+                "renamed", c, Routes.INIT_IF_NEEDED, new InitRequest("d", null, List.of(), false));
         assertRefused(
                 "10.77.0.0/16",
                 c,
                 Routes.INIT_IF_NEEDED,
-                new InitRequest("c", "10.78.0.0/16", List.of()));
+                new InitRequest("c", "10.78.0.0/16", List.of(), false));
     }
 
     @Test
     void joinWithATokenEvenIfItsMemberIsDownOrItsSecretIsOld() throws IOException {
         Agents.Agent c = agents.new Agent("c");
-        var join = new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "c", List.of());
+        var join =
+                new JoinRequest(
+                        a.daemon().call(Routes.TOKEN).token(), "c", List.of(), false, null, null);
         var request = join;
         twice(c, Routes.JOIN_IF_NEEDED, request);
         assertRefused("already", c, Routes.JOIN, join);
@@ -84,11 +87,14 @@ class IfNeededTest extends TwoPermanentNodes {
 
     @Test
     void anEvictedNodeIsNotAMember() throws IOException {
-        var join = new JoinRequest(a.daemon().call(Routes.TOKEN).token(), "b", List.of());
+        var join =
+                new JoinRequest(
+                        a.daemon().call(Routes.TOKEN).token(), "b", List.of(), false, null, null);
         a.daemon().call(Routes.EVICT, new NodeRequest("b"));
         pass(60);
         assertRefused("evicted", b, Routes.JOIN_IF_NEEDED, join);
-        assertRefused("evicted", b, Routes.INIT_IF_NEEDED, new InitRequest(null, null, List.of()));
+        assertRefused(
+                "evicted", b, Routes.INIT_IF_NEEDED, new InitRequest(null, null, List.of(), false));
     }
 
     @Test
@@ -98,9 +104,16 @@ class IfNeededTest extends TwoPermanentNodes {
                 a.daemon()
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
                         .invitation();
-        c.join(new JoinRequest(invitation, "WEB1", List.of("WEB1.example")));
+        c.join(new JoinRequest(invitation, "WEB1", List.of("WEB1.example"), false, null, null));
         assertTrue(
-                c.join(new JoinRequest(invitation, "web1", List.of("web1.example")))
+                c.join(
+                                new JoinRequest(
+                                        invitation,
+                                        "web1",
+                                        List.of("web1.example"),
+                                        false,
+                                        null,
+                                        null))
                         .alreadyMember());
     }
 
@@ -139,7 +152,7 @@ class IfNeededTest extends TwoPermanentNodes {
 
     @Test
     void networks() throws IOException {
-        var request = new NetworkRequest("back");
+        var request = new NetworkRequest("back", null, false);
         twice(a, Routes.CREATE_NETWORK, request);
         twice(a, Routes.REMOVE_NETWORK_IF_NEEDED, request);
         assertRefused("no network named", a, Routes.REMOVE_NETWORK, request);
@@ -150,7 +163,7 @@ class IfNeededTest extends TwoPermanentNodes {
         var outcomes = twice(a, Routes.ADD_DEVICE_IF_NEEDED, laptop(KEY, null, null));
         assertEquals(outcomes.getFirst().get(), outcomes.getLast().get());
 
-        a.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("back"));
+        a.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, false));
         assertRefused("another key", a, Routes.ADD_DEVICE_IF_NEEDED, laptop(OTHER_KEY, null, null));
         assertRefused("--public-key", a, Routes.ADD_DEVICE_IF_NEEDED, laptop(null, null, null));
         assertRefused(

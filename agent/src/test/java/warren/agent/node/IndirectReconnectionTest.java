@@ -53,7 +53,7 @@ class IndirectReconnectionTest {
         internet = agents.network().useInternet();
         hub = agents.host("hub", internet, Uplink.PUBLIC);
         hub.configure(uplink == Uplink.HTTPS_ONLY ? "websocket = 443" : "");
-        hub.daemon().init(new InitRequest("hub", null, List.of()));
+        hub.daemon().init(new InitRequest("hub", null, List.of(), false));
         join("peer");
         join("node");
         node = agents.all().getLast();
@@ -67,7 +67,7 @@ class IndirectReconnectionTest {
     private void join(String name) throws IOException {
         Agent agent = agents.host(name, internet, Uplink.SYMMETRIC_NAT);
         String token = hub.daemon().call(Routes.TOKEN).token();
-        agent.join(new JoinRequest(token, name, List.of()));
+        agent.join(new JoinRequest(token, name, List.of(), false, null, null));
     }
 
     /// Reboots machines, whose records then hold the dead members in this state. Up to 40 of those

@@ -219,7 +219,8 @@ final class InvitationsTest {
     @Test
     void aLocalProblemCostsNoUse() throws Exception {
         NewInvitation invitation = invite(1);
-        JoinRequest badName = new JoinRequest(invitation.invitation(), "no name", List.of());
+        JoinRequest badName =
+                new JoinRequest(invitation.invitation(), "no name", List.of(), false, null, null);
         assertThrows(RefusedException.class, () -> first.join(badName));
         Files.createDirectories(directory.resolve("first/pending-join.new/x"));
         assertDenied("cannot save", first, invitation);
@@ -400,7 +401,9 @@ final class InvitationsTest {
 
     private static Membership join(Agents.Agent agent, NewInvitation invitation)
             throws IOException {
-        return agent.join(new JoinRequest(invitation.invitation(), agent.name(), List.of()));
+        return agent.join(
+                new JoinRequest(
+                        invitation.invitation(), agent.name(), List.of(), false, null, null));
     }
 
     private static ErrorResponse refusal(

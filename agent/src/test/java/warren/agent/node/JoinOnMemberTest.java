@@ -44,7 +44,9 @@ final class JoinOnMemberTest {
         a = agents.init("a");
         b = agents.new Agent("b");
         firstInvitation = invite();
-        member = b.join(new JoinRequest(firstInvitation, "b", List.of())).withAlreadyMember();
+        member =
+                b.join(new JoinRequest(firstInvitation, "b", List.of(), false, null, null))
+                        .withAlreadyMember();
         agents.pass(Duration.ofSeconds(5));
     }
 
@@ -106,7 +108,7 @@ final class JoinOnMemberTest {
 
     @Test
     void repeatingTheFirstJoinSucceedsEvenIfTheIssuerIsDown() throws IOException {
-        JoinRequest again = new JoinRequest(firstInvitation, "b", List.of());
+        JoinRequest again = new JoinRequest(firstInvitation, "b", List.of(), false, null, null);
         assertEquals(member, b.join(again));
         a.powerOff();
         agents.pass(Duration.ofMinutes(1));
@@ -150,8 +152,12 @@ final class JoinOnMemberTest {
     @Test
     void refusesOptionsThatItWouldIgnore() throws IOException {
         String invitation = invite();
-        refusal("cannot be renamed", new JoinRequest(invitation, "c", List.of()));
-        refusal("warren endpoint --set", new JoinRequest(invitation, null, List.of("192.0.2.1")));
+        refusal(
+                "cannot be renamed",
+                new JoinRequest(invitation, "c", List.of(), false, null, null));
+        refusal(
+                "warren endpoint --set",
+                new JoinRequest(invitation, null, List.of("192.0.2.1"), false, null, null));
         refusal(
                 "allow-overlap = on",
                 new JoinRequest(invitation, null, List.of(), true, null, null));

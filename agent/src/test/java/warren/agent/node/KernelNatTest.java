@@ -42,7 +42,7 @@ class KernelNatTest {
             node.machine().write("/etc/warren/agent.conf", "tunnel = kernel\n");
             node.startAgent();
         }
-        hub.control().init(new InitRequest("hub", null, List.of()));
+        hub.control().init(new InitRequest("hub", null, List.of(), false));
         join(home, hub);
         join(office, hub);
 
@@ -67,7 +67,13 @@ class KernelNatTest {
 
     private static void join(WarrenNode node, WarrenNode hub) throws IOException {
         JoinRequest join =
-                new JoinRequest(hub.control().token().token(), node.machine().name(), List.of());
+                new JoinRequest(
+                        hub.control().token().token(),
+                        node.machine().name(),
+                        List.of(),
+                        false,
+                        null,
+                        null);
         node.control().join(join);
     }
 

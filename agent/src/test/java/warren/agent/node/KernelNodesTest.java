@@ -70,8 +70,10 @@ class KernelNodesTest {
         alpha.machine().sh("rm /etc/warren/agent.conf"); // it must choose the tunnel itself
         alpha.startAgent();
         beta.startAgent();
-        alpha.control().init(new InitRequest("alpha", null, List.of()));
-        JoinRequest join = new JoinRequest(alpha.control().token().token(), "beta", List.of());
+        alpha.control().init(new InitRequest("alpha", null, List.of(), false));
+        JoinRequest join =
+                new JoinRequest(
+                        alpha.control().token().token(), "beta", List.of(), false, null, null);
         beta.control().join(join);
         attach(alpha, "ca", "10.100.0.2");
         attach(beta, "cb", "10.100.0.3");
@@ -83,7 +85,7 @@ class KernelNodesTest {
 
     private static void attach(WarrenNode node, String name, String address) throws IOException {
         node.machine().sh("ip netns add " + name);
-        node.control().attach(new AttachRequest(name, "/run/netns/" + name, address));
+        node.control().attach(new AttachRequest(name, "/run/netns/" + name, address, null));
     }
 
     @Test

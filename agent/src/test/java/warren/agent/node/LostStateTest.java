@@ -258,7 +258,9 @@ class LostStateTest {
         assertFalse(a.host().kernel().render().contains("alias warren"), a.rawText());
         agents.pass(Duration.ofSeconds(60));
         b.daemon().call(Routes.FORGET, new NodeRequest(id));
-        a.join(new JoinRequest(b.daemon().call(Routes.TOKEN).token(), "a", List.of()));
+        a.join(
+                new JoinRequest(
+                        b.daemon().call(Routes.TOKEN).token(), "a", List.of(), false, null, null));
         a.host().containers().reset();
         a.attach();
         assertHealthy();

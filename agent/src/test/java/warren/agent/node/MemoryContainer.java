@@ -37,7 +37,7 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
             throws IOException {
         String netns = "/run/netns/" + name;
         agent.host().containers().add(netns, name.hashCode());
-        var request = new AttachRequest(name, netns, Objects.toString(wanted, null));
+        var request = new AttachRequest(name, netns, Objects.toString(wanted, null), null);
         Daemon api = agent.daemon();
         Attachment attached =
                 rule == null

@@ -89,7 +89,7 @@ final class MigratedClusterTest {
         upgrade("a", "b");
         assertProblem("a", "waiting for node c, which does not answer at 192.168.0.4:51821");
         nodes.get("a").host().containers().add("/run/netns/new", 7);
-        AttachRequest request = new AttachRequest("new", "/run/netns/new", "10.100.0.4");
+        AttachRequest request = new AttachRequest("new", "/run/netns/new", "10.100.0.4", null);
         String refusal =
                 assertThrows(IOException.class, () -> node("a").call(Routes.ATTACH, request))
                         .getMessage();
@@ -113,7 +113,7 @@ final class MigratedClusterTest {
                                 seed.secrets().getFirst(),
                                 Rejoiner.addresses(seed.own()))
                         .encode();
-        JoinRequest request = new JoinRequest(token, "new", List.of());
+        JoinRequest request = new JoinRequest(token, "new", List.of(), false, null, null);
         Agents.Agent added = agents.new Agent("new");
         assertThrows(RefusedException.class, () -> node("a").call(Routes.TOKEN));
         assertThrows(
@@ -131,7 +131,7 @@ final class MigratedClusterTest {
                         .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
                         .invitation();
         Agents.Agent invited = agents.new Agent("invited");
-        invited.join(new JoinRequest(invitation, "invited", List.of()));
+        invited.join(new JoinRequest(invitation, "invited", List.of(), false, null, null));
         assertTrue(invited.saved().cluster().network().flat());
     }
 

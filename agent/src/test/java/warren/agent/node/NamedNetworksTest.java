@@ -70,7 +70,7 @@ final class NamedNetworksTest {
         Agents.Agent c = agents.join("c", b);
         assertRefused(
                 "other options",
-                () -> on(c).call(Routes.CREATE_NETWORK, new NetworkRequest("back")));
+                () -> on(c).call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, false)));
         assertEquals(
                 created,
                 on(c).call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, true)).get());
@@ -94,8 +94,8 @@ final class NamedNetworksTest {
     void bothSidesOfAPartitionPickTheSameSubnetForAName() throws IOException {
         agents.divide();
         assertEquals(
-                on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("back")),
-                on(b).call(Routes.CREATE_NETWORK, new NetworkRequest("back")));
+                on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, false)),
+                on(b).call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, false)));
     }
 
     @Test
@@ -113,7 +113,7 @@ final class NamedNetworksTest {
                             .getFirst()
                             .contains("newer is disabled because older"));
         }
-        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("newer"));
+        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("newer", null, false));
         agents.pass(Duration.ofSeconds(1));
         assertEquals(List.of(), b.status().problems());
     }
@@ -132,7 +132,7 @@ final class NamedNetworksTest {
         b.restart();
         assertDisconnected();
 
-        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("newer"));
+        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("newer", null, false));
         assertDisconnected();
 
         on(b).call(Routes.DETACH, new DetachRequest("b"));
@@ -191,11 +191,14 @@ final class NamedNetworksTest {
         for (Agents.Agent each : agents.all()) {
             assertRefused(
                     "containers or devices on b",
-                    () -> on(each).call(Routes.REMOVE_NETWORK, new NetworkRequest("back")));
+                    () ->
+                            on(each).call(
+                                            Routes.REMOVE_NETWORK,
+                                            new NetworkRequest("back", null, false)));
         }
         b.daemon().call(Routes.DETACH, new DetachRequest("db"));
         agents.pass(Duration.ofSeconds(1));
-        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("back"));
+        on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("back", null, false));
         agents.pass(Duration.ofSeconds(1));
         assertEquals(List.of(), on(b).call(Routes.NETWORKS).networks());
     }
@@ -207,7 +210,9 @@ final class NamedNetworksTest {
         for (int i = 0; i < 63; i++) {
             assertTrue(
                     used.add(
-                            on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("n" + i))
+                            on(a).call(
+                                            Routes.CREATE_NETWORK,
+                                            new NetworkRequest("n" + i, null, false))
                                     .get()
                                     .networks()
                                     .getFirst()
@@ -215,7 +220,7 @@ final class NamedNetworksTest {
         }
         assertRefused(
                 "all isolated subnets",
-                () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("last")));
+                () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("last", null, false)));
         assertRefused(
                 "containers or devices on b",
                 () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("last", SUBNET, false)));
@@ -226,7 +231,7 @@ final class NamedNetworksTest {
         for (String name : List.of("", "warren", "host", "../x", "a b", "x".repeat(64))) {
             assertRefused(
                     "invalid or reserved",
-                    () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest(name)));
+                    () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest(name, null, false)));
         }
         for (String subnet :
                 List.of(
@@ -246,12 +251,12 @@ final class NamedNetworksTest {
         }
         assertRefused(
                 "no network named",
-                () -> on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("x")));
+                () -> on(a).call(Routes.REMOVE_NETWORK, new NetworkRequest("x", null, false)));
     }
 
     private void attachToSubnet() throws IOException {
         b.host().containers().add("/run/netns/db", 1);
-        b.daemon().call(Routes.ATTACH, new AttachRequest("db", "/run/netns/db", SUBNET));
+        b.daemon().call(Routes.ATTACH, new AttachRequest("db", "/run/netns/db", SUBNET, null));
         agents.pass(Duration.ofSeconds(1));
     }
 }

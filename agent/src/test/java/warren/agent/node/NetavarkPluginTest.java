@@ -183,7 +183,7 @@ class NetavarkPluginTest extends PluginTest {
         fail("create", named("Back"), "differs only in case");
 
         agents.pass(Duration.ofSeconds(10));
-        agent.daemon().call(Routes.REMOVE_NETWORK, new NetworkRequest("back"));
+        agent.daemon().call(Routes.REMOVE_NETWORK, new NetworkRequest("back", null, false));
         fail("setup", container(earlier, "null"), "back was removed");
         fail("setup", container(later, "null"), "back was removed");
     }

@@ -46,9 +46,13 @@ final class NewerStateTest {
                 Daemon daemon = agents.new Agent(machine).daemon();
 
                 assertAdvice(daemon.status().problems().toString());
-                assertRefused(() -> daemon.init(new InitRequest("x", null, List.of())));
+                assertRefused(() -> daemon.init(new InitRequest("x", null, List.of(), false)));
                 assertRefused(
-                        () -> daemon.call(Routes.JOIN, new JoinRequest("token", "x", List.of())));
+                        () ->
+                                daemon.call(
+                                        Routes.JOIN,
+                                        new JoinRequest(
+                                                "token", "x", List.of(), false, null, null)));
                 assertRefused(() -> daemon.call(Routes.LEAVE, new LeaveRequest(false)));
                 assertEquals(before, StateSamples.contents(directory));
             }

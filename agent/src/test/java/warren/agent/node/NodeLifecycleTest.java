@@ -103,7 +103,9 @@ class NodeLifecycleTest {
                                 List.of(new HostPort("172.31.5.2", 51820)))
                         .encode();
         var c = agents.new Agent("c");
-        assertThrows(RefusedException.class, () -> c.join(new JoinRequest(token, "c", List.of())));
+        assertThrows(
+                RefusedException.class,
+                () -> c.join(new JoinRequest(token, "c", List.of(), false, null, null)));
         String problem = c.status().problems().getFirst();
         assertTrue(problem.contains("open TCP port 51820"), problem);
         assertTrue(problem.contains("only private addresses"), problem);

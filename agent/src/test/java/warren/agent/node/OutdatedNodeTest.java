@@ -71,7 +71,7 @@ final class OutdatedNodeTest {
         b.restart();
         agents.pass(SETTLE);
         b.leave(new LeaveRequest(true));
-        b.join(new JoinRequest(invite(a), "b", List.of()));
+        b.join(new JoinRequest(invite(a), "b", List.of(), false, null, null));
 
         String problems = a.status().problems().toString();
         assertFalse(problems.contains("must rejoin"), problems);
@@ -149,7 +149,7 @@ final class OutdatedNodeTest {
         agents.unite();
         agents.pass(SETTLE);
         b.leave(new LeaveRequest(true));
-        b.join(new JoinRequest(invite(a), "b2", List.of()));
+        b.join(new JoinRequest(invite(a), "b2", List.of(), false, null, null));
         agents.pass(Duration.ofMinutes(6));
 
         b.powerOff();
@@ -188,7 +188,7 @@ final class OutdatedNodeTest {
     @Test
     void aSeedThatFoundedAnotherClusterIsNoProblem() throws IOException {
         a.leave(new LeaveRequest(false));
-        a.daemon().init(new InitRequest("a", null, List.of()));
+        a.daemon().init(new InitRequest("a", null, List.of(), false));
         agents.pass(SETTLE);
 
         assertEquals(List.of(), b.status().problems());
@@ -200,7 +200,7 @@ final class OutdatedNodeTest {
     void unauthenticatedRefusalIsReportedUntilItStops() throws IOException {
         agents.divide();
         a.leave(new LeaveRequest(false));
-        a.daemon().init(new InitRequest("a", null, List.of()));
+        a.daemon().init(new InitRequest("a", null, List.of(), false));
         agents.unite();
         agents.pass(SETTLE);
 
@@ -260,7 +260,7 @@ final class OutdatedNodeTest {
         assertFalse(problems.contains("leave --force"), problems);
         String cluster =
                 agents.new Agent("new")
-                        .join(new JoinRequest(invite(sound), "new", List.of()))
+                        .join(new JoinRequest(invite(sound), "new", List.of(), false, null, null))
                         .cluster();
         assertEquals(sound.status().cluster(), cluster);
     }

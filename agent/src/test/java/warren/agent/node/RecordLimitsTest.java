@@ -56,8 +56,12 @@ final class RecordLimitsTest {
         Daemon seed = agents.init("a").daemon();
         String token = seed.call(Routes.TOKEN).token();
         Daemon daemon = agents.new Agent("b").daemon();
-        assertTooLong(() -> daemon.init(new InitRequest("b", null, endpoints(240))));
-        assertTooLong(() -> daemon.call(Routes.JOIN, new JoinRequest(token, "b", endpoints(240))));
+        assertTooLong(() -> daemon.init(new InitRequest("b", null, endpoints(240), false)));
+        assertTooLong(
+                () ->
+                        daemon.call(
+                                Routes.JOIN,
+                                new JoinRequest(token, "b", endpoints(240), false, null, null)));
         assertEquals(Status.State.UNINITIALISED, daemon.status().state());
         assertEquals(List.of(), seed.call(Routes.PEERS));
     }
@@ -65,7 +69,7 @@ final class RecordLimitsTest {
     @Test
     void aFullRecordRefusesAddressesAndTrustButStillRotates() throws IOException {
         Agents.Agent a = agents.new Agent("a");
-        a.daemon().init(new InitRequest("a", null, endpoints(188)));
+        a.daemon().init(new InitRequest("a", null, endpoints(188), false));
         Daemon node = a.daemon();
         TrustRequest trust = new TrustRequest("192.168.0.0/16", false);
         assertTooLong(
@@ -75,7 +79,7 @@ final class RecordLimitsTest {
                         node.call(
                                 Routes.ATTACH,
                                 new AttachRequest(
-                                        "c" + i, "/run/netns/c" + i, "10.100." + i + ".9"));
+                                        "c" + i, "/run/netns/c" + i, "10.100." + i + ".9", null));
                     }
                 });
         assertTooLong(() -> node.call(Routes.CHANGE_TRUST, trust));

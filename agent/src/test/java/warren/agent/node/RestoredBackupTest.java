@@ -64,11 +64,16 @@ final class RestoredBackupTest {
         hub = agents.host("hub", internet, MemoryInternet.Uplink.PUBLIC);
         b = agents.host("b", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
         Agents.Agent c = agents.host("c", internet, MemoryInternet.Uplink.SYMMETRIC_NAT);
-        hub.daemon().init(new InitRequest("hub", null, List.of()));
+        hub.daemon().init(new InitRequest("hub", null, List.of(), false));
         for (Agents.Agent each : List.of(b, c)) {
             each.join(
                     new JoinRequest(
-                            hub.daemon().call(Routes.TOKEN).token(), each.name(), List.of()));
+                            hub.daemon().call(Routes.TOKEN).token(),
+                            each.name(),
+                            List.of(),
+                            false,
+                            null,
+                            null));
         }
         agents.pass(Duration.ofSeconds(30));
         backup = backUp(hub);

@@ -60,14 +60,15 @@ final class SecretFileTest {
 
     @CanIgnoreReturnValue
     private static Outcome<Membership> init(Agents.Agent agent, String secret) throws IOException {
-        var request = new InitRequest(agent.name(), null, List.of());
-        return agent.daemon().call(Routes.INIT_WITH_SECRET, new SecretInitRequest(request, secret));
+        var request = new InitRequest(agent.name(), null, List.of(), false);
+        return agent.daemon()
+                .call(Routes.INIT_WITH_SECRET, new SecretInitRequest(request, secret, null, false));
     }
 
     @CanIgnoreReturnValue
     private Outcome<Membership> init(Agents.Agent agent, Long seconds, boolean never)
             throws IOException {
-        var request = new InitRequest(agent.name(), null, List.of());
+        var request = new InitRequest(agent.name(), null, List.of(), false);
         return agent.daemon()
                 .call(
                         Routes.INIT_WITH_EXPIRING_SECRET,
@@ -392,7 +393,8 @@ final class SecretFileTest {
                                 .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
                                 .invitation()
                         : member.daemon().call(Routes.TOKEN).token();
-        agents.new Agent(name).join(new JoinRequest(credential, name, List.of()));
+        agents.new Agent(name)
+                .join(new JoinRequest(credential, name, List.of(), false, null, null));
     }
 
     private void assertLateHostIsRefused(Agents.Agent via) throws IOException {

@@ -77,10 +77,10 @@ class TwoAgentsTest {
         beta.machine().sh("ip netns add cb");
         alpha.startAgent();
         beta.startAgent();
-        alpha.control().init(new InitRequest("alpha", null, List.of()));
+        alpha.control().init(new InitRequest("alpha", null, List.of(), false));
         String token = alpha.control().token().token();
         cluster = JoinToken.parse(token).cluster();
-        beta.control().join(new JoinRequest(token, "beta", List.of()));
+        beta.control().join(new JoinRequest(token, "beta", List.of(), false, null, null));
         attach();
         assertReachable();
     }
@@ -96,8 +96,8 @@ class TwoAgentsTest {
     }
 
     private void attach() throws IOException {
-        alpha.control().attach(new AttachRequest("ca", "/run/netns/ca", "10.100.0.2"));
-        beta.control().attach(new AttachRequest("cb", "/run/netns/cb", "10.100.0.3"));
+        alpha.control().attach(new AttachRequest("ca", "/run/netns/ca", "10.100.0.2", null));
+        beta.control().attach(new AttachRequest("cb", "/run/netns/cb", "10.100.0.3", null));
     }
 
     @Test
@@ -222,7 +222,8 @@ class TwoAgentsTest {
                         token.cluster(),
                         token.secret(),
                         impostor,
-                        _ -> null);
+                        _ -> null,
+                        null);
         try (NetworkNamespace outside = NetworkNamespace.open(outsider.machine().network())) {
             JoinDialer.Welcome _ =
                     outside.run(() -> dialer.join(JoinAddress.tcp(token.seeds()), _ -> record));
@@ -239,7 +240,11 @@ class TwoAgentsTest {
         RefusedException e =
                 assertThrows(
                         RefusedException.class,
-                        () -> outsider.control().join(new JoinRequest(token, "x", List.of())));
+                        () ->
+                                outsider.control()
+                                        .join(
+                                                new JoinRequest(
+                                                        token, "x", List.of(), false, null, null)));
         String message = String.valueOf(e.getMessage());
         assertTrue(message.startsWith("cannot join: "), message);
         assertTrue(message.lines().count() == 1, message);
@@ -272,12 +277,14 @@ class TwoAgentsTest {
         try {
             first =
                     alpha.control()
-                            .attach(new AttachRequest("cx", "/run/netns/cx", null))
+                            .attach(new AttachRequest("cx", "/run/netns/cx", null, null))
                             .address();
             alpha.awaitPing("cx", "10.100.0.3");
             assertThrows(
                     RefusedException.class,
-                    () -> alpha.control().attach(new AttachRequest("cy", "/run/netns/cx", null)));
+                    () ->
+                            alpha.control()
+                                    .attach(new AttachRequest("cy", "/run/netns/cx", null, null)));
         } finally {
             alpha.machine().sh("ip netns del cx");
         }
@@ -303,7 +310,7 @@ class TwoAgentsTest {
             for (String command : own) {
                 alpha.machine().sh("ip -n cx " + command);
             }
-            AttachRequest taken = new AttachRequest("cy", "/run/netns/cx", null);
+            AttachRequest taken = new AttachRequest("cy", "/run/netns/cx", null, null);
             RefusedException e =
                     assertThrows(RefusedException.class, () -> alpha.control().attach(taken));
             assertTrue(String.valueOf(e.getMessage()).contains("--ifname"), e.getMessage());

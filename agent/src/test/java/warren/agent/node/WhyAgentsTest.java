@@ -252,7 +252,7 @@ class WhyAgentsTest {
 
     /// Creates a network, and returns its addresses without their last number.
     private String subnet(String name) throws IOException {
-        var created = a.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest(name));
+        var created = a.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest(name, null, false));
         pass(5);
         return created.get().networks().getFirst().subnet().replaceFirst("0/.*", "");
     }

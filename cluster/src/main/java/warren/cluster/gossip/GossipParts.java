@@ -94,7 +94,10 @@ final class GossipParts {
         this.recovery = new Recovery(context, table, deadProbes);
         this.memberImport = new MemberImport(context, table, rollCalls, detector);
         this.secrets = new Secrets(context, table, memberImport, held);
-        this.receiver = new GossipReceiver(this, new UpdateHandler(this, verifier));
+        var updates =
+                new UpdateHandler(
+                        verifier, table, secrets, antiEntropy, rollCalls, names, unreadable);
+        this.receiver = new GossipReceiver(this, updates);
     }
 
     void start(long nowNanos) {

@@ -11,25 +11,14 @@ import warren.cluster.node.RecordJudge;
 /// Applies the updates that a member sent, and asks that member for any unknown records that the
 /// updates refer to. Verifies a signature only if the record is new, and only within the sender's
 /// budget. Confined to the gossip loop.
-final class UpdateHandler {
-    private final RecordJudge verifier;
-    private final MemberTable table;
-    private final Secrets secrets;
-    private final AntiEntropy antiEntropy;
-    private final RollCalls rollCalls;
-    private final NameExchange names;
-    private final UnreadableLog unreadable;
-
-    UpdateHandler(GossipParts parts, RecordJudge verifier) {
-        this.verifier = verifier;
-        this.table = parts.table;
-        this.secrets = parts.secrets;
-        this.antiEntropy = parts.antiEntropy;
-        this.rollCalls = parts.rollCalls;
-        this.names = parts.names;
-        this.unreadable = parts.unreadable;
-    }
-
+record UpdateHandler(
+        RecordJudge verifier,
+        MemberTable table,
+        Secrets secrets,
+        AntiEntropy antiEntropy,
+        RollCalls rollCalls,
+        NameExchange names,
+        UnreadableLog unreadable) {
     void apply(MemberEntry from, List<GossipUpdate> updates, long nowNanos) {
         apply(from, updates, false, nowNanos);
     }

@@ -168,20 +168,28 @@ public final class WarrenNode {
     /// Starts the agent and makes this node the first of a cluster.
     public void init() {
         startAgent();
-        ask(agent -> agent.init(new InitRequest(machine.name(), null, List.of())));
+        ask(agent -> agent.init(new InitRequest(machine.name(), null, List.of(), false)));
     }
 
     public void join(WarrenNode seed) {
         startAgent();
         String token = seed.ask(AgentCalls::token).token();
-        ask(agent -> agent.join(new JoinRequest(token, machine.name(), List.of())));
+        ask(
+                agent ->
+                        agent.join(
+                                new JoinRequest(
+                                        token, machine.name(), List.of(), false, null, null)));
     }
 
     /// Starts the agent and joins with an invitation of the issuer.
     public void joinByInvitation(WarrenNode issuer) {
         startAgent();
         String invitation = issuer.invitation();
-        ask(agent -> agent.join(new JoinRequest(invitation, machine.name(), List.of())));
+        ask(
+                agent ->
+                        agent.join(
+                                new JoinRequest(
+                                        invitation, machine.name(), List.of(), false, null, null)));
     }
 
     public String invitation() {
@@ -208,7 +216,7 @@ public final class WarrenNode {
     /// @param rule its access rule; null for none
     public void container(String name, @Nullable String address, @Nullable String rule) {
         machine.sh("ip netns add " + name + " && ip -n " + name + " link set lo up");
-        var request = new AttachRequest(name, "/run/netns/" + name, address);
+        var request = new AttachRequest(name, "/run/netns/" + name, address, null);
         ask(
                 agent ->
                         rule == null

@@ -9,18 +9,7 @@ import warren.linux.errno.ErrnoException;
 /// threads would take processor time from each other and from the programs that generate the
 /// traffic. The reply to a received packet, such as an acknowledgement, goes out without a context
 /// switch. The directions alternate, one batch each.
-final class SharedLoop {
-    private final TransmitLoop transmit;
-    private final ReceiveLoop receive;
-    private final Shutdown shutdown;
-    private final Lane lane;
-
-    SharedLoop(TransmitLoop transmit, ReceiveLoop receive, Shutdown shutdown, Lane lane) {
-        this.transmit = transmit;
-        this.receive = receive;
-        this.shutdown = shutdown;
-        this.lane = lane;
-    }
+record SharedLoop(TransmitLoop transmit, ReceiveLoop receive, Shutdown shutdown, Lane lane) {
 
     void run() throws ErrnoException {
         while (!shutdown.isDue()) {

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.cni;
 
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +23,8 @@ import warren.control.RefusedException;
 /// Installs the files that container runtimes look for: a network configuration, and the plugins
 /// that it names. Netavark needs only the plugin.
 final class CniInstallation {
+    private static final int TIMEOUT_SECONDS = 10;
+
     private static final String NAME = NetworkFile.NAME;
 
     /// Where Podman's netavark looks for plugins first. Few systems have it.
@@ -40,7 +50,7 @@ final class CniInstallation {
                     "there is no CNI plugin at " + launcher, "install Warren again");
         }
         try {
-            List<String> _ = PluginVersions.of(launcher);
+            List<String> _ = supportedVersions(launcher);
         } catch (IOException e) {
             throw RefusedException.of(
                     "the CNI plugin, a Perl script, does not start: " + e.getMessage(),
@@ -117,12 +127,40 @@ final class CniInstallation {
     private String version(List<Chained> chained) throws IOException {
         for (Chained next : chained) {
             Path plugin = directories.find(next.plugin());
-            List<String> supported = plugin == null ? List.of() : PluginVersions.of(plugin);
+            List<String> supported = plugin == null ? List.of() : supportedVersions(plugin);
             if (supported.contains(NetworkFile.OLD_VERSION)
                     && !supported.contains(NetworkFile.VERSION)) {
                 return NetworkFile.OLD_VERSION;
             }
         }
         return NetworkFile.VERSION;
+    }
+
+    /// The specification versions in the plugin's reply to `VERSION`; empty if it names none.
+    ///
+    /// @throws IOException if the plugin does not start or does not exit
+    private static List<String> supportedVersions(Path plugin) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(plugin.toString());
+        builder.environment().put("CNI_COMMAND", "VERSION");
+        Process process = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        try (OutputStream request = process.getOutputStream()) {
+            request.write("{\"cniVersion\":\"1.0.0\"}".getBytes(StandardCharsets.UTF_8));
+        } catch (IOException _) {
+            // The reference plugins reply without reading the request.
+        }
+        try (InputStream reply = process.getInputStream()) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException(plugin + " did not reply to VERSION");
+            }
+            JsonNode versions = JsonMapper.shared().readTree(reply).path("supportedVersions");
+            return versions.valueStream().map(JsonNode::asString).toList();
+        } catch (JacksonException _) {
+            return List.of();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while waiting for " + plugin, e);
+        } finally {
+            process.destroyForcibly();
+        }
     }
 }

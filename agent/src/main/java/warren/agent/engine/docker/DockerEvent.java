@@ -20,10 +20,6 @@ record DockerEvent(String action, String container, String network, String signa
     "event":["create","start","rename","health_status","connect","disconnect","destroy",\
             "kill","die","pause","unpause"]}""";
 
-    DockerEvent(String action, String container, String network) {
-        this(action, container, network, "");
-    }
-
     /// Reads one event without reading ahead. Skips a container's attributes, which include its
     /// image's labels and can have any name and size.
     static DockerEvent read(JsonParser json) throws IOException {
@@ -51,7 +47,7 @@ record DockerEvent(String action, String container, String network, String signa
             }
         } while (!json.streamReadContext().inRoot());
         return isNetwork
-                ? new DockerEvent(action, container, actor)
+                ? new DockerEvent(action, container, actor, "")
                 : new DockerEvent(action, actor, "", signal);
     }
 }

@@ -63,7 +63,8 @@ record DockerPlacements(
                         Placement.Kind.UNKNOWN,
                         null,
                         Placement.State.ALIAS_MISSING,
-                        container.name())
+                        container.name(),
+                        null)
                 : null;
     }
 
@@ -159,7 +160,7 @@ record DockerPlacements(
     private static Placement placement(JsonNode listed) {
         String name = DockerContainer.listedName(listed);
         return isRestarting(listed)
-                ? new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING, name)
-                : new Placement(Placement.Kind.UNKNOWN, null, Placement.State.STOPPED, name);
+                ? new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING, name, null)
+                : new Placement(Placement.Kind.UNKNOWN, null, Placement.State.STOPPED, name, null);
     }
 }

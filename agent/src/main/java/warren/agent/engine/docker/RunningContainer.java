@@ -38,7 +38,8 @@ record RunningContainer(DockerContainer container, String ownerId, DockerContain
                 kind(),
                 kind() == Placement.Kind.SIDECAR ? owner.name() : null,
                 state(),
-                container.name());
+                container.name(),
+                null);
     }
 
     private Placement.State state() {

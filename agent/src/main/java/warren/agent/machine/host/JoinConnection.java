@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.host;
 
+import warren.websocket.JoinStream;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,5 +21,23 @@ public interface JoinConnection extends Closeable {
     /// connection cannot tell, and return false.
     default boolean isUnattended(Duration timeout) throws IOException {
         return false;
+    }
+
+    /// A join connection through an entry point's listener.
+    record WebSocket(JoinStream stream) implements JoinConnection {
+        @Override
+        public void write(byte[] bytes) throws IOException {
+            stream.write(bytes);
+        }
+
+        @Override
+        public byte @Nullable [] read() throws IOException {
+            return stream.read();
+        }
+
+        @Override
+        public void close() {
+            stream.close();
+        }
     }
 }

@@ -296,7 +296,7 @@ public final class LinuxHost implements Host {
 
     @Override
     public JoinConnection dial(WebSocketUrl url, ProxySettings proxies) throws IOException {
-        return new WebSocketJoinConnection(JoinStream.open(url, proxies));
+        return new JoinConnection.WebSocket(JoinStream.open(url, proxies));
     }
 
     @Override

@@ -30,14 +30,6 @@ public record JoinDialer(
         Identity identity,
         JoinInitiator.Objection objection,
         @Nullable NodeRecord newerRecord) {
-    public JoinDialer(
-            Host host,
-            ClusterId cluster,
-            ClusterSecret secret,
-            Identity identity,
-            JoinInitiator.Objection objection) {
-        this(host, cluster, secret, identity, objection, null);
-    }
 
     /// A member's answer, and where it was reached.
     ///

@@ -65,19 +65,6 @@ public record Description(
         }
     }
 
-    /// A description without a creation time.
-    public Description(
-            String id,
-            boolean checked,
-            String name,
-            String image,
-            ShareLabel share,
-            List<Port> ports,
-            SortedMap<String, String> labels,
-            List<String> variables) {
-        this(id, checked, name, image, share, ports, labels, variables, 0);
-    }
-
     public List<String> variableNames() {
         return variables.stream().map(it -> it.split("=", 2)[0]).toList();
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.HexFormat;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,6 +20,9 @@ import warren.net.IpPrefix;
 
 /// Builds the responses for the names and addresses of the overlay network. Thread-safe.
 final class Zone {
+    private static final String REVERSE_V4 = "([0-9]{1,3}[.]){4}in-addr[.]arpa";
+    private static final String REVERSE_V6 = "([0-9a-f][.]){32}ip6[.]arpa";
+
     private static final String SUFFIX = "." + Names.DOMAIN;
     private static final String SEARCH_SUFFIX = "." + Names.SEARCH_DOMAIN;
     private static final int IPV6_BYTES = 16;
@@ -170,7 +175,7 @@ final class Zone {
 
     /// Null unless this is the reverse name of an address in the overlay network.
     private @Nullable IpAddress overlayAddress(String name) {
-        IpAddress address = name.endsWith(".arpa") ? ReverseName.parse(name) : null;
+        IpAddress address = name.endsWith(".arpa") ? parseReverse(name) : null;
         return address != null
                         && (cluster.network().prefix().contains(address)
                                 || ipv6Prefix.contains(address))
@@ -189,5 +194,28 @@ final class Zone {
 
     private IpAddress toIpv6(IpAddress ipv4) {
         return NodeAddress.container(cluster.id(), ipv4);
+    }
+
+    /// Null unless `name` is the reverse name of an address (RFC 1035 section 3.5, RFC 3596 2.5).
+    ///
+    /// @param name in lower case
+    private static @Nullable IpAddress parseReverse(String name) {
+        if (name.matches(REVERSE_V6)) {
+            String digits = name.replace(".ip6.arpa", "").replace(".", "");
+            return IpAddress.of(HexFormat.of().parseHex(new StringBuilder(digits).reverse()));
+        }
+        if (!name.matches(REVERSE_V4)) {
+            return null;
+        }
+        String[] parts = name.split("[.]", -1);
+        byte[] bytes = new byte[4];
+        for (int i = 0; i < 4; i++) {
+            int part = Integer.parseInt(parts[3 - i]);
+            if (part > 255) {
+                return null;
+            }
+            bytes[i] = (byte) part;
+        }
+        return IpAddress.of(bytes);
     }
 }

@@ -77,10 +77,10 @@ class DockerClientTest {
                 try (DockerApi.Events events = opening.get()) {
                     chunk(peer, "{'Type':'network','Action':'con");
                     chunk(peer, "nect','Actor':{'ID':'n','Attributes':{'container':'c'}}}\n");
-                    assertEquals(new DockerEvent("connect", "c", "n"), events.next());
+                    assertEquals(new DockerEvent("connect", "c", "n", ""), events.next());
                     chunk(peer, "{'Type':'container','Action':'start','Actor':{'ID':'c',");
                     chunk(peer, "'Attributes':{'container':'label','ID':'label'}}}\n");
-                    assertEquals(new DockerEvent("start", "c", ""), events.next());
+                    assertEquals(new DockerEvent("start", "c", "", ""), events.next());
                     chunk(peer, "");
                     assertThrows(EOFException.class, events::next);
                 }

@@ -84,7 +84,7 @@ class DockerInventoryTest {
     void aSlowContainerDoesNotDelayAnother() {
         container("b", "db", "");
         inventory.resync(Set.of("a"));
-        inventory.apply(new DockerEvent("connect", "b", "w"));
+        inventory.apply(new DockerEvent("connect", "b", "w", ""));
         completeLast();
         assertEquals(Set.of(B), names().keySet());
     }
@@ -92,10 +92,10 @@ class DockerInventoryTest {
     @Test
     void aChangeDuringAnInspectionIsNotLost() {
         container("a", "old", "");
-        inventory.apply(new DockerEvent("start", "a", ""));
+        inventory.apply(new DockerEvent("start", "a", "", ""));
         requests.removeLast().run();
         container("a", "new", "");
-        inventory.apply(new DockerEvent("rename", "a", ""));
+        inventory.apply(new DockerEvent("rename", "a", "", ""));
         results.removeLast().run();
         completeLast();
         assertEquals(List.of("new"), names().values().stream().map(ContainerNames::title).toList());
@@ -118,7 +118,7 @@ class DockerInventoryTest {
                 "\"warren\":{\"EndpointID\":\"a\"},\"one_default\":{\"EndpointID\":\"x\"}");
         service("b", "cache", "\"warren\":{\"EndpointID\":\"\"}");
         for (String id : List.of("a", "b")) {
-            inventory.apply(new DockerEvent("create", id, ""));
+            inventory.apply(new DockerEvent("create", id, "", ""));
             completeLast();
         }
         assertEquals(Set.of("app"), names().get(A).project().neighbours(), "no common bridge yet");
@@ -126,7 +126,7 @@ class DockerInventoryTest {
                 "b",
                 "cache",
                 "\"warren\":{\"EndpointID\":\"\"},\"one_default\":{\"EndpointID\":\"\"}");
-        inventory.apply(new DockerEvent("start", "a", ""));
+        inventory.apply(new DockerEvent("start", "a", "", ""));
         while (!requests.isEmpty()) {
             completeLast();
         }

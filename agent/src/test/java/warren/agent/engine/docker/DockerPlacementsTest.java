@@ -122,7 +122,7 @@ class DockerPlacementsTest {
                 container("db-2", "exited", "back"), container("db-1", "restarting", "back"));
 
         assertEquals(
-                new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING, "db-1"),
+                new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING, "db-1", null),
                 placements.find("db"));
     }
 }

@@ -61,7 +61,8 @@ public final class DockerSamples {
                         shared.labels().share(),
                         List.of(),
                         new TreeMap<>(),
-                        List.of());
+                        List.of(),
+                        0);
         Stream.of(
                         container("web", "warren", "warren.shared"),
                         shared.with(DescriptionState.read(null)),

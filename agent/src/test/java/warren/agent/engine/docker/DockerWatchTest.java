@@ -75,7 +75,7 @@ class DockerWatchTest extends PluginTest {
     }
 
     private void emit(String action, String container, String network) throws Exception {
-        docker.stream.put(Optional.of(new DockerEvent(action, container, network)));
+        docker.stream.put(Optional.of(new DockerEvent(action, container, network, "")));
         docker.idle.acquire();
         pass(0);
     }
@@ -240,23 +240,29 @@ class DockerWatchTest extends PluginTest {
         requests.forEach(Runnable::run);
         pass(0);
         assertEquals(
-                new Placement(Kind.OTHER, null, State.RUNNING, "web-1").withExternal(false),
+                new Placement(Kind.OTHER, null, State.RUNNING, "web-1", null).withExternal(false),
                 placement("web-1"));
         assertEquals(
-                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "log-1").withExternal(false),
+                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "log-1", null)
+                        .withExternal(false),
                 placement("log-1"));
         assertEquals(
-                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "nested-1").withExternal(false),
+                new Placement(Kind.SIDECAR, "web-1", State.RUNNING, "nested-1", null)
+                        .withExternal(false),
                 placement("nested-1"));
         assertEquals(
-                new Placement(Kind.HOST, null, State.RUNNING, "proxy-1"), placement("proxy-1"));
+                new Placement(Kind.HOST, null, State.RUNNING, "proxy-1", null),
+                placement("proxy-1"));
         assertEquals(
-                new Placement(Kind.HOST, null, State.RUNNING, "helper-1"), placement("helper-1"));
+                new Placement(Kind.HOST, null, State.RUNNING, "helper-1", null),
+                placement("helper-1"));
         assertEquals(
-                new Placement(Kind.OTHER, null, State.ORPHANED, "orphan-1"), placement("orphan-1"));
+                new Placement(Kind.OTHER, null, State.ORPHANED, "orphan-1", null),
+                placement("orphan-1"));
         emit("die", "web", "");
         assertEquals(Placement.NONE, placement("web-1"));
-        assertEquals(new Placement(Kind.OTHER, null, State.ORPHANED, "log-1"), placement("log-1"));
+        assertEquals(
+                new Placement(Kind.OTHER, null, State.ORPHANED, "log-1", null), placement("log-1"));
     }
 
     @Test
@@ -271,7 +277,7 @@ class DockerWatchTest extends PluginTest {
         docker.containers(listed.replace("restarting", "exited"));
         pass(300);
         pass(0);
-        assertEquals(new Placement(Kind.UNKNOWN, null, State.STOPPED, "db"), placement("db"));
+        assertEquals(new Placement(Kind.UNKNOWN, null, State.STOPPED, "db", null), placement("db"));
         assertEquals(Placement.NONE, placement("link"));
 
         endStream();

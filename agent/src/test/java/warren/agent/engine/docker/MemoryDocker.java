@@ -125,7 +125,7 @@ public final class MemoryDocker implements AutoCloseable {
         Instance container = new Instance(labels);
         container.options = options;
         containers.put(name, container);
-        events.add(new DockerEvent("create", name, ""));
+        events.add(new DockerEvent("create", name, "", ""));
     }
 
     public void runSidecar(String name, String owner, Map<String, String> labels)
@@ -141,19 +141,19 @@ public final class MemoryDocker implements AutoCloseable {
             join(name, container.options);
         }
         container.running = true;
-        events.add(new DockerEvent("start", name, ""));
+        events.add(new DockerEvent("start", name, "", ""));
     }
 
     public void stop(String name) {
         containers.get(name).running = false;
-        events.add(new DockerEvent("die", name, ""));
+        events.add(new DockerEvent("die", name, "", ""));
         leave(name);
     }
 
     public void remove(String name) {
         stop(name);
         containers.remove(name);
-        events.add(new DockerEvent("destroy", name, ""));
+        events.add(new DockerEvent("destroy", name, "", ""));
     }
 
     /// Replaces the options of a stopped container without an event, as Docker does.
@@ -201,7 +201,7 @@ public final class MemoryDocker implements AutoCloseable {
         }
         containers.get(name).endpoint = endpoint;
         containers.get(name).address = address;
-        events.add(new DockerEvent("connect", name, "net"));
+        events.add(new DockerEvent("connect", name, "net", ""));
     }
 
     private void leave(String name) {
@@ -210,7 +210,7 @@ public final class MemoryDocker implements AutoCloseable {
             tryCall("NetworkDriver.Leave", Map.of("EndpointID", container.endpoint));
             delete(container.endpoint, container.address);
             container.endpoint = "";
-            events.add(new DockerEvent("disconnect", name, "net"));
+            events.add(new DockerEvent("disconnect", name, "net", ""));
         }
     }
 

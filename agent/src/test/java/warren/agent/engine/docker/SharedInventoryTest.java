@@ -58,7 +58,7 @@ class SharedInventoryTest {
 
     private void start(String id, String state, String config) {
         define(id, state, config);
-        inventory.apply(new DockerEvent("start", id, ""));
+        inventory.apply(new DockerEvent("start", id, "", ""));
         requests.removeFirst().run();
     }
 
@@ -145,7 +145,7 @@ class SharedInventoryTest {
         assertEquals(List.of("a", "b"), sharedIds());
         requests.removeFirst().run();
         assertEquals(List.of("a", "b"), sharedIds());
-        inventory.apply(new DockerEvent("die", SIDECAR, ""));
+        inventory.apply(new DockerEvent("die", SIDECAR, "", ""));
         assertEquals(List.of("a"), sharedIds());
     }
 
@@ -235,7 +235,7 @@ class SharedInventoryTest {
         inventory.resync(Set.of(APP, SIDECAR));
         requests.forEach(Runnable::run);
         assertEquals(published.shares(), availability().shares());
-        inventory.apply(new DockerEvent("die", SIDECAR, ""));
+        inventory.apply(new DockerEvent("die", SIDECAR, "", ""));
         assertEquals(List.of("a"), sharedIds());
     }
 

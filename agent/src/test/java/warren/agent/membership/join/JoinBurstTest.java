@@ -125,7 +125,8 @@ class JoinBurstTest {
                                     TestNodes.CLUSTER,
                                     TestNodes.secret(),
                                     node.identity(),
-                                    _ -> null)
+                                    _ -> null,
+                                    null)
                             .join(JoinAddress.tcp(List.of(running.seed())), _ -> node.own());
         }
     }
@@ -152,7 +153,7 @@ class JoinBurstTest {
         StateDirectory state = StateDirectory.open(directory.resolve(node.own().name()));
         ClusterSecret secret =
                 new Redeemer(host, state, invitation(OPEN)).redeem(seeds, _ -> null).secret();
-        return new JoinDialer(host, TestNodes.CLUSTER, secret, node.identity(), _ -> null)
+        return new JoinDialer(host, TestNodes.CLUSTER, secret, node.identity(), _ -> null, null)
                 .joinPatiently(seeds, _ -> node.own());
     }
 

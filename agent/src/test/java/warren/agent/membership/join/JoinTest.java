@@ -109,7 +109,8 @@ class JoinTest {
                         TestNodes.CLUSTER,
                         TestNodes.secret(),
                         joiner.identity(),
-                        network -> "not in " + network);
+                        network -> "not in " + network,
+                        null);
         IOException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
@@ -130,7 +131,8 @@ class JoinTest {
                         TestNodes.CLUSTER,
                         ClusterSecret.random(new Random(5)),
                         joiner.identity(),
-                        _ -> null);
+                        _ -> null,
+                        null);
         JoinDialer.NotJoinedException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
@@ -325,7 +327,7 @@ class JoinTest {
 
     private JoinDialer dialer(SavedNode node) {
         return new JoinDialer(
-                host, TestNodes.CLUSTER, TestNodes.secret(), node.identity(), _ -> null);
+                host, TestNodes.CLUSTER, TestNodes.secret(), node.identity(), _ -> null, null);
     }
 
     /// @param isMember whether the answering member still belongs to the cluster

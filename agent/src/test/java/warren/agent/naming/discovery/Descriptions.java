@@ -21,7 +21,8 @@ public final class Descriptions {
                                 new ShareLabel("traefik, A"),
                                 List.of(new Description.Port(80, "tcp")),
                                 new TreeMap<>(labels),
-                                List.of("A=1"))
+                                List.of("A=1"),
+                                0)
                         .encode());
     }
 }

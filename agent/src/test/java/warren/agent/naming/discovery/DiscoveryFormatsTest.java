@@ -34,7 +34,8 @@ class DiscoveryFormatsTest {
                         new ShareLabel("a"),
                         List.of(new Description.Port(53, "udp")),
                         new TreeMap<>(Map.of("a", "b")),
-                        List.of("a=1"));
+                        List.of("a=1"),
+                        0);
         assertEquals(DESCRIPTION, HexFormat.of().formatHex(description.encode()));
         assertEquals(0x37f3d131, EncodedDescription.of(description.encode()).hash());
         assertEquals(

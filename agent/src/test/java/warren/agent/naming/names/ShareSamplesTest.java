@@ -36,7 +36,8 @@ final class ShareSamplesTest {
                         new ShareLabel("traefik,VIRTUAL_"),
                         List.of(new Port(80, "tcp"), new Port(53, "udp"), new Port(9, "sctp")),
                         new TreeMap<>(Map.of("traefik.enable", "true")),
-                        List.of("VIRTUAL_HOST=shop.example"));
+                        List.of("VIRTUAL_HOST=shop.example"),
+                        0);
         assertEquals(description, EncodedDescription.of(sample("description")).decode());
         assertArrayEquals(sample("description"), description.encode());
     }

@@ -44,7 +44,7 @@ final class WithDevice {
                         WarrenNode.CONFIGURATION + "interface = warren0\nport = 51830\n");
         gateway.startAgent();
         connect(hosts);
-        gateway.ask(agent -> agent.init(new InitRequest("b", "10.200.0.0/16", List.of())));
+        gateway.ask(agent -> agent.init(new InitRequest("b", "10.200.0.0/16", List.of(), false)));
         gateway.container("idle", null);
         NewDevice _ = addDevice(gateway);
         return hosts;

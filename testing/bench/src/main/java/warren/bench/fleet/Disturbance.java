@@ -38,7 +38,8 @@ abstract class Disturbance {
 
         @Override
         void run() {
-            JoinRequest request = new JoinRequest(testbed.members.token(), "real", List.of());
+            JoinRequest request =
+                    new JoinRequest(testbed.members.token(), "real", List.of(), false, null, null);
             testbed.node.ask(agent -> agent.join(request));
             testbed.awaitAllReached();
         }

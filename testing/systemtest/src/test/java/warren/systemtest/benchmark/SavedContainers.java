@@ -136,7 +136,8 @@ final class SavedContainers {
                                 new ShareLabel("traefik"),
                                 List.of(new Description.Port(8080, "tcp")),
                                 new TreeMap<>(labels),
-                                List.of())
+                                List.of(),
+                                0)
                         .encode());
     }
 }

@@ -167,7 +167,8 @@ final class StableBenchmark {
                                 detaches
                                         ? agent.detach(new DetachRequest("app"))
                                         : agent.attach(
-                                                new AttachRequest("app", "/run/netns/app", null)));
+                                                new AttachRequest(
+                                                        "app", "/run/netns/app", null, null)));
                 samples.add(
                         (detaches ? "Detach" : "Attach") + " request, ms",
                         (System.nanoTime() - start) / 1e6);

@@ -75,7 +75,10 @@ final class NodeGroup implements AutoCloseable {
     /// starts a hundred JVMs.
     private static boolean joins(WarrenNode node, String token) {
         try {
-            node.control().join(new JoinRequest(token, node.machine().name(), List.of()));
+            node.control()
+                    .join(
+                            new JoinRequest(
+                                    token, node.machine().name(), List.of(), false, null, null));
             return true;
         } catch (IOException e) {
             System.out.println("tried again: " + e.getMessage());
@@ -91,7 +94,8 @@ final class NodeGroup implements AutoCloseable {
     /// attached again.
     void rejoin(int node) {
         WarrenNode joiner = nodes.get(node);
-        JoinRequest again = new JoinRequest(token(), joiner.machine().name(), List.of());
+        JoinRequest again =
+                new JoinRequest(token(), joiner.machine().name(), List.of(), false, null, null);
         joiner.ask(agent -> agent.leave(new LeaveRequest(true)));
         joiner.ask(agent -> agent.join(again));
     }
@@ -103,7 +107,7 @@ final class NodeGroup implements AutoCloseable {
     }
 
     void attach(int node) {
-        AttachRequest request = new AttachRequest("c", "/run/netns/c", null);
+        AttachRequest request = new AttachRequest("c", "/run/netns/c", null, null);
         String address = nodes.get(node).ask(agent -> agent.attach(request)).address();
         synchronized (containers) {
             containers.put(node, address);

@@ -94,7 +94,7 @@ final class FaultLab implements AutoCloseable {
     /// Joins a node that has left, and attaches its container again.
     void rejoin(WarrenNode node, String name) {
         String token = (node == b ? a : b).ask(AgentCalls::token).token();
-        node.ask(agent -> agent.join(new JoinRequest(token, name, List.of())));
+        node.ask(agent -> agent.join(new JoinRequest(token, name, List.of(), false, null, null)));
         if (node != c) {
             String container = "c" + name;
             node.machine().sh("ip netns delete " + container);

@@ -44,7 +44,8 @@ record ContainerRuntime(WarrenNode node) {
                 new AttachRequest(
                         container.name(),
                         "/run/netns/" + container.name(),
-                        Testbed.SUBNETS.get(network));
+                        Testbed.SUBNETS.get(network),
+                        null);
         return node.ask(
                 agent ->
                         container.allow().isEmpty()

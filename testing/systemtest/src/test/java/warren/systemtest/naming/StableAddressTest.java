@@ -350,7 +350,8 @@ final class StableAddressTest {
         a.ask(
                 agent ->
                         agent.attach(
-                                new AttachRequest("client", "/run/netns/client", "10.100.0.9")));
+                                new AttachRequest(
+                                        "client", "/run/netns/client", "10.100.0.9", null)));
         awaitReplies("client", "b 10.100.0.9");
     }
 }

@@ -59,7 +59,9 @@ public class PlacementsTest {
 
     @Test
     void offersNoCommandThatRecreatesAContainerWithoutItsRule() {
-        var placement = new Placement(Placement.Kind.UNKNOWN, null, Placement.State.ALIAS_MISSING);
+        var placement =
+                new Placement(
+                        Placement.Kind.UNKNOWN, null, Placement.State.ALIAS_MISSING, null, null);
 
         assertEquals(
                 List.of("warren containers"),
@@ -73,11 +75,12 @@ public class PlacementsTest {
     @Test
     void olderAndNewerAgentsReadEachOthersReplies() throws IOException {
         var older = new Older(Placement.Kind.OTHER, null);
-        var newer = new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING);
+        var newer =
+                new Placement(Placement.Kind.OTHER, null, Placement.State.RESTARTING, null, null);
 
         assertEquals(older, Message.read(Older.class, newer.json()));
         assertEquals(
-                new Placement(Placement.Kind.OTHER, null, null),
+                new Placement(Placement.Kind.OTHER, null, null, null, null),
                 Message.read(Placement.class, older.json()));
     }
 
@@ -93,7 +96,11 @@ public class PlacementsTest {
         ", docker inspect db"
     })
     void offersOnlyTheCommandsThatFitTheState(Placement.State state, String commands) {
-        var refusal = unusable("db", new Placement(Placement.Kind.OTHER, null, state), "warren");
+        var refusal =
+                unusable(
+                        "db",
+                        new Placement(Placement.Kind.OTHER, null, state, null, null),
+                        "warren");
 
         assertEquals(
                 commands,
@@ -106,7 +113,8 @@ public class PlacementsTest {
     @Test
     void namesTheContainerThatAnAliasHasFound() {
         var stopped =
-                new Placement(Placement.Kind.UNKNOWN, null, Placement.State.STOPPED, "shop-db-1");
+                new Placement(
+                        Placement.Kind.UNKNOWN, null, Placement.State.STOPPED, "shop-db-1", null);
         var refusal = unusable("db", stopped, "front");
 
         assertEquals("shop-db-1 is stopped on b", refusal.summary());
@@ -115,7 +123,9 @@ public class PlacementsTest {
 
     @Test
     void keepsTheNameOfAServiceWhenItsContainerIsConnected() {
-        var found = new Placement(Placement.Kind.OTHER, null, Placement.State.RUNNING, "shop-db-1");
+        var found =
+                new Placement(
+                        Placement.Kind.OTHER, null, Placement.State.RUNNING, "shop-db-1", null);
 
         assertEquals(
                 "docker network connect --alias db --driver-opt warren.allow=web:80 warren shop-db-1",
@@ -135,13 +145,14 @@ public class PlacementsTest {
     void ranksTheRepliesOfAllNodes(Placement.State onA, String runsOnB, String nodes) {
         Map<String, Placement> replies =
                 Map.of(
-                        "a", new Placement(Placement.Kind.OTHER, null, onA, "shop-db-1"),
+                        "a", new Placement(Placement.Kind.OTHER, null, onA, "shop-db-1", null),
                         "b",
                                 new Placement(
                                         Placement.Kind.OTHER,
                                         null,
                                         Placement.State.RUNNING,
-                                        runsOnB));
+                                        runsOnB,
+                                        null));
 
         assertEquals(
                 List.of(nodes.split(" ")),
