@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import warren.agent.node.setup.MembershipRequests;
+
+import warren.agent.node.setup.NodeMaker;
+import warren.agent.node.setup.JoinCause;
+
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import warren.agent.node.setup.RepeatedJoin;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

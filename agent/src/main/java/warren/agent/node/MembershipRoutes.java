@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import warren.agent.node.setup.RepeatedJoin;
+import warren.agent.node.setup.Credential;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

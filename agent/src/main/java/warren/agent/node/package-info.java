@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The node itself: how a machine becomes a node, and how its features are created, started and
-/// stopped.
+/// The daemon: how the features of a node are created, started and stopped.
 @NullMarked
 package warren.agent.node;
 

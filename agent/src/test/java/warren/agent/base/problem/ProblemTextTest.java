@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.base.problem;
 
+import warren.agent.node.DaemonSamples;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
@@ -40,7 +42,7 @@ import warren.agent.naming.access.AccessSamples;
 import warren.agent.naming.discovery.DiscoverySamples;
 import warren.agent.naming.names.DnsCheckSamples;
 import warren.agent.naming.stable.StableSamples;
-import warren.agent.node.JoinSamples;
+import warren.agent.node.setup.JoinSamples;
 import warren.agent.node.NodeStartSamples;
 import warren.agent.reconcile.ReconcileSamples;
 import warren.agent.reconcile.gateway.DeviceCheckSamples;
@@ -70,6 +72,7 @@ class ProblemTextTest {
                             GossipSamples.all(),
                             InvitationSamples.all(),
                             JoinSamples.all(),
+                            DaemonSamples.all(),
                             KernelSamples.all(),
                             KeyRotationSamples.all(),
                             MemberSamples.all(),

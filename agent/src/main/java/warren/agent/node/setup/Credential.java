@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.node.setup;
 
 import warren.cluster.join.Invitation;
 
 /// What a joining node presents to a member.
-enum Credential {
+public enum Credential {
     TOKEN,
     INVITATION,
     SECRET_FILE;
 
     /// The kind of text that `warren join FILE` has read.
-    static Credential of(String text) {
+    public static Credential of(String text) {
         return Invitation.hasPrefix(text) ? INVITATION : TOKEN;
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.node.setup;
+
 
 import java.io.IOException;
 import java.util.List;
@@ -12,7 +13,7 @@ import warren.cluster.node.HostPort;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
-/// The problems of a host that has failed to join or to start its node.
+/// The problems of a host that has failed to join .
 public final class JoinSamples {
     private JoinSamples() {}
 
@@ -31,12 +32,7 @@ public final class JoinSamples {
                                 FailedDial.unresolved(
                                         new JoinAddress.Tcp(new HostPort("host-a.example", 51820))))
                         .map(it -> JoinCause.lastJoin(explain(it)));
-        return Stream.concat(
-                        joins,
-                        Stream.of(
-                                JoinCause.running(true, 51821),
-                                Daemon.crashed(new IllegalStateException("no record"))))
-                .toList();
+        return Stream.concat(joins, Stream.of(JoinCause.running(true, 51821))).toList();
     }
 
     static FailedDial dial(String host, Cause cause, String message) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.node.setup;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ import warren.net.IpAddress;
 /// before any alternative.
 ///
 /// @param dials sorted by cause
-record JoinCause(List<FailedDial> dials, Credential credential) {
+public record JoinCause(List<FailedDial> dials, Credential credential) {
 
     private static final Remedy NEW_INVITATION =
             Remedy.of("join with a new invitation from `warren invite` on a member");
@@ -66,7 +66,7 @@ record JoinCause(List<FailedDial> dials, Credential credential) {
                             "if the cluster has rotated its secret, join with an invitation from `warren invite` on a member"));
 
     /// @param own this host's underlay addresses
-    static RefusedException explain(
+    public static RefusedException explain(
             JoinDialer.NotJoinedException failure, Credential credential, List<IpAddress> own) {
         JoinFailure reason = failure.reason();
         if (reason != null && failure.dials().isEmpty()) {
@@ -84,7 +84,7 @@ record JoinCause(List<FailedDial> dials, Credential credential) {
     }
 
     /// What `status` reports during a join, which continues if its command is interrupted.
-    static Diagnosis running(boolean dialed, int joinPort) {
+    public static Diagnosis running(boolean dialed, int joinPort) {
         Diagnosis problem =
                 ProblemCode.JOIN_RUNNING
                         .of("this host is still trying to join a cluster")

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.node.setup;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
@@ -37,7 +37,7 @@ import warren.net.WebSocketUrl;
 
 /// `warren join` on a member of that cluster. Reconnects it at the addresses of the invitation or
 /// token, with the node's own secrets, so an invitation is not used up. Blocks the calling thread.
-record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings) {
+public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings) {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// @param issuer null for a token or a secret file
@@ -52,7 +52,7 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
     /// token that leads to no missing peer.
     ///
     /// @param forgetAfter null without `--ephemeral`
-    boolean run(
+    public boolean run(
             JoinRequest request, Credential kind, @Nullable Duration forgetAfter, boolean ifNeeded)
             throws IOException {
         Target target = target(request.token(), kind);
@@ -125,7 +125,7 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
     }
 
     /// Runs the join exchange with the member at an address, and remembers that address.
-    void connectTo(HostPort member) throws IOException {
+    public void connectTo(HostPort member) throws IOException {
         connect(new JoinSeeds(JoinAddress.tcp(List.of(member))), null);
     }
 
@@ -152,7 +152,7 @@ record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings settings)
         return request.via() != null || !connected.contains(responder);
     }
 
-    Set<NodeId> alivePeers() {
+    public Set<NodeId> alivePeers() {
         return core.gossip().view().alive().stream().map(Member::id).collect(Collectors.toSet());
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.node.setup;
 
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +22,8 @@ import warren.net.IpPrefix;
 
 /// Checks the options of an `init` or `join` that is repeated on a member. They take effect only on
 /// a new node, so they must match what this node has.
-record SameSettings(NodeCore core, BooleanSupplier overlapAllowed) {
-    void require(InitRequest request) throws RefusedException {
+public record SameSettings(NodeCore core, BooleanSupplier overlapAllowed) {
+    public void require(InitRequest request) throws RefusedException {
         require(request.name(), request.endpoints(), request.allowOverlap());
         String wanted = request.network();
         IpPrefix range = core.cluster().network().prefix();
@@ -35,7 +35,7 @@ record SameSettings(NodeCore core, BooleanSupplier overlapAllowed) {
         }
     }
 
-    void require(JoinRequest request) throws RefusedException {
+    public void require(JoinRequest request) throws RefusedException {
         require(request.name(), request.endpoints(), request.allowOverlap());
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.node.setup;
 
 import warren.agent.base.store.AgeFile;
 import warren.agent.membership.join.SecretFileExpiry;
@@ -62,7 +62,7 @@ import warren.wireguard.X25519;
 /// unless it is the first node. The keys are saved before any other node hears of them. Otherwise a
 /// node that cannot save them would stay in the cluster as one that never answers. Confined to the
 /// thread that creates the node.
-final class NodeMaker {
+public final class NodeMaker {
     private final Host host;
     private final AgentConfig config;
     private final NodeFiles files;
@@ -73,7 +73,7 @@ final class NodeMaker {
 
     /// @param last what [#unansweredAttempt()] of the previous maker returned
     /// @param superseded whether another request is waiting for this one to end
-    NodeMaker(
+    public NodeMaker(
             Host host,
             AgentConfig config,
             Kernel kernel,
@@ -92,24 +92,24 @@ final class NodeMaker {
     }
 
     /// The identity with which this machine tried to join a cluster.
-    record Attempt(ClusterId cluster, Keys keys) {}
+    public record Attempt(ClusterId cluster, Keys keys) {}
 
     /// The last attempt to join, if no member's answer arrived. A member may have admitted this
     /// machine anyway. So the next attempt uses the same keys; otherwise the first identity would
     /// stay in the cluster as a node that never answers.
-    @Nullable Attempt unansweredAttempt() {
+    public @Nullable Attempt unansweredAttempt() {
         return attempt;
     }
 
     /// A new node.
     ///
     /// @param welcome the answer of the member that admitted it; null for the first node
-    record NewNode(SavedNode node, JoinDialer.@Nullable Welcome welcome) {}
+    public record NewNode(SavedNode node, JoinDialer.@Nullable Welcome welcome) {}
 
     /// The first node of a cluster that is created with a secret file.
     ///
     /// @param limit how long the file admits nodes; null for no limit
-    NewNode first(InitRequest request, ClusterSecret preset, @Nullable Duration limit)
+    public NewNode first(InitRequest request, ClusterSecret preset, @Nullable Duration limit)
             throws IOException {
         NewNode created = first(request, preset);
         saveLifetime(created.node().identity(), new SecretLifetime(limit, Duration.ZERO));
@@ -125,7 +125,7 @@ final class NodeMaker {
     }
 
     /// @param preset null to generate the secret
-    NewNode first(InitRequest request, @Nullable ClusterSecret preset) throws IOException {
+    public NewNode first(InitRequest request, @Nullable ClusterSecret preset) throws IOException {
         ranges = ranges.orAllowing(request.allowOverlap());
         String wanted = request.network();
         OverlayNetwork network = wanted == null ? ranges.choose() : network(wanted);
@@ -153,7 +153,7 @@ final class NodeMaker {
     }
 
     /// @param forgetAfter null for a permanent node
-    NewNode joining(JoinRequest request, Credential kind, @Nullable Duration forgetAfter)
+    public NewNode joining(JoinRequest request, Credential kind, @Nullable Duration forgetAfter)
             throws IOException {
         ranges = ranges.orAllowing(request.allowOverlap());
         try {
@@ -295,7 +295,7 @@ final class NodeMaker {
         }
     }
 
-    static JoinToken token(String text) throws RefusedException {
+    public static JoinToken token(String text) throws RefusedException {
         try {
             return JoinToken.parse(text);
         } catch (IllegalArgumentException e) {
@@ -305,7 +305,7 @@ final class NodeMaker {
         }
     }
 
-    static OverlayNetwork network(String text) throws RefusedException {
+    public static OverlayNetwork network(String text) throws RefusedException {
         try {
             return OverlayNetwork.parse(text);
         } catch (IllegalArgumentException e) {

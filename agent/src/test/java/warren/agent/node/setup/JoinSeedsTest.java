@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.node.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

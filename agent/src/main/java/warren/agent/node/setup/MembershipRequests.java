@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.node;
+package warren.agent.node.setup;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -15,7 +15,7 @@ import warren.control.WaitingJoins;
 
 /// Runs `init`, `join` and `leave` one at a time, and knows how the current or last join stands.
 /// Thread-safe.
-final class MembershipRequests {
+public final class MembershipRequests {
     /// How long a request waits for an earlier one, such as the last attempt of a `join --wait`.
     private static final Duration GIVE_WAY = Duration.ofSeconds(10);
 
@@ -28,14 +28,14 @@ final class MembershipRequests {
     /// Why the last join failed; null after a successful init, join or leave.
     private volatile @Nullable Diagnosis joinFailure;
 
-    MembershipRequests(WaitingJoins waitingJoins) {
+    public MembershipRequests(WaitingJoins waitingJoins) {
         this.waitingJoins = waitingJoins;
     }
 
     /// Runs a request after the current one. Calls may be nested.
     ///
     /// @throws RefusedException if the current request does not end soon
-    <T> T inTurn(Loop.Work<T> request) throws IOException {
+    public <T> T inTurn(Loop.Work<T> request) throws IOException {
         try {
             if (!turn.tryLock(GIVE_WAY.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new RefusedException(
@@ -55,12 +55,12 @@ final class MembershipRequests {
     }
 
     /// Whether a later request is waiting. A join that only waits for its issuer then gives way.
-    boolean isSuperseded() {
+    public boolean isSuperseded() {
         return turn.hasQueuedThreads();
     }
 
     /// Runs a join, so that `status` reports first its progress and then its failure.
-    <T> T reportJoin(Diagnosis progress, Loop.Work<T> join) throws IOException {
+    public <T> T reportJoin(Diagnosis progress, Loop.Work<T> join) throws IOException {
         runningJoin = progress;
         try {
             return join.run();
@@ -75,16 +75,16 @@ final class MembershipRequests {
         }
     }
 
-    boolean isJoining() {
+    public boolean isJoining() {
         return runningJoin != null;
     }
 
-    void forgetFailedJoin() {
+    public void forgetFailedJoin() {
         joinFailure = null;
     }
 
     /// The running join, or else the failure of the last join; null if there is neither.
-    @Nullable Diagnosis joinProblem() {
+    public @Nullable Diagnosis joinProblem() {
         Diagnosis running = runningJoin;
         Diagnosis failure = joinFailure;
         if (running != null || failure == null) {
