@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The values that all modules share: addresses, keys, and a WireGuard device's configuration.
+/// The values that all modules share: addresses, keys, and a WireGuard tunnel's configuration.
 @SuppressWarnings("module") // the targets of the qualified export are compiled later
 module warren.net {
     requires static transitive org.jspecify;

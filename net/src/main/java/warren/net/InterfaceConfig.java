@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A change to a WireGuard device. Whatever is null, false or not listed stays as it is. Immutable,
+/// A change to a WireGuard tunnel. Whatever is null, false or not listed stays as it is. Immutable,
 /// except that the owner may wipe the keys.
 ///
-/// @param privateKey the new key; the all-zero key removes the device's key
+/// @param privateKey the new key; the all-zero key removes the tunnel's key
 /// @param listenPort 0 to 65535; 0 lets the kernel choose
 /// @param fwmark the unsigned mark of outgoing datagrams; 0 for none
 /// @param replacePeers whether to remove every peer not listed, with its sessions

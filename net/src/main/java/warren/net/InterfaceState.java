@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The state that a WireGuard device reports. Immutable. Contains secrets: it never prints them,
+/// The state that a WireGuard tunnel reports. Immutable. Contains secrets: it never prints them,
 /// and its owner destroys the keys when done.
 ///
-/// @param privateKey the device's key; null if it has none
+/// @param privateKey the tunnel's key; null if it has none
 /// @param listenPort the bound UDP port; 0 if none is bound
 /// @param fwmark the unsigned mark of outgoing datagrams; 0 for none
 /// @param peers in no particular order

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The state that a WireGuard device reports of one peer. Immutable, except that the owner may wipe
+/// The state that a WireGuard tunnel reports of one peer. Immutable, except that the owner may wipe
 /// the preshared key.
 ///
 /// @param presharedKey all zeros if none is set

@@ -16,7 +16,7 @@ import warren.net.PeerState;
 ///     responses do not reach it; null if they do not
 /// @param lastHandshake survives a key change, unlike the one in `state`
 /// @param handshakeEndpoint the peer's endpoint when `lastHandshake` was first seen
-/// @param hadSession whether a session was fresh, even one that the device has lost since
+/// @param hadSession whether a session was fresh, even one that the tunnel has lost since
 /// @param lastSource the peer's endpoint when packets were last seen to arrive. Unlike the other
 ///     endpoints, this stays while the node tries other paths to a silent peer
 public record Contact(

@@ -6,7 +6,7 @@ import warren.net.PeerState;
 /// When a change of a peer's endpoint also starts a new session. Each constant includes the cases
 /// of the constants before it.
 public enum NewSession {
-    /// Only if the device would roam back on packets of the old session.
+    /// Only if the tunnel would roam back on packets of the old session.
     IF_NEEDED,
 
     /// If there is a session. A relay forwards only sessions that began through it.
@@ -16,11 +16,11 @@ public enum NewSession {
     /// kernel does not count a handshake that it could not send, so such a handshake still waits.
     IF_BEGUN,
 
-    /// Even if the device has sent nothing to the peer.
+    /// Even if the tunnel has sent nothing to the peer.
     ALWAYS;
 
-    /// @param peer the state of the device just before the change
-    /// @param holdsEndpoints whether the device keeps a new endpoint although packets of the old
+    /// @param peer the state of the tunnel just before the change
+    /// @param holdsEndpoints whether the tunnel keeps a new endpoint although packets of the old
     ///     session still arrive from the previous endpoint
     public boolean appliesTo(PeerState peer, boolean holdsEndpoints) {
         boolean established = peer.lastHandshake() != null;

@@ -40,7 +40,7 @@ final class PeerActivity {
     private PathTime observedAt;
     private PathTime receivingUntil;
 
-    // Whether the device has begun a handshake and completed none, and when that was first seen.
+    // Whether the tunnel has begun a handshake and completed none, and when that was first seen.
     private boolean awaitsHandshake;
     private PathTime handshakeBeganAt;
 
@@ -56,7 +56,7 @@ final class PeerActivity {
         this.receivingUntil = now;
     }
 
-    /// Takes the device's counters. If they have fallen, the peer or the device is a new one.
+    /// Takes the tunnel's counters. If they have fallen, the peer or the tunnel is a new one.
     ///
     /// @param at the peer's endpoint, if it has a usable one
     /// @return whether something was received since the last call
@@ -113,7 +113,7 @@ final class PeerActivity {
                 : state;
     }
 
-    /// Notes that the device does not have the peer.
+    /// Notes that the tunnel does not have the peer.
     void absent(Instant wallTime) {
         contact =
                 new Contact(
@@ -153,7 +153,7 @@ final class PeerActivity {
         if (handshake != null) {
             handshakeKey = state.publicKey();
         } else if (!Objects.equals(state.publicKey(), handshakeKey)) {
-            handshake = contact.lastHandshake(); // the device forgets it when the key changes
+            handshake = contact.lastHandshake(); // the tunnel forgets it when the key changes
         }
         Instant initiating = contact.initiatingSince();
         if (PeerState.isFresh(handshake, wallTime)) {
@@ -201,7 +201,7 @@ final class PeerActivity {
                 && silentNanos(now) >= Timings.UNANSWERED;
     }
 
-    /// Whether the device has no session although it has had time for a handshake.
+    /// Whether the tunnel has no session although it has had time for a handshake.
     boolean isHandshakeOverdue(PathTime now) {
         return awaitsHandshake && now.since(handshakeBeganAt) >= Timings.HANDSHAKE;
     }

@@ -91,15 +91,15 @@ final class PeerPath {
         search.update(state, endpoints.direct(), now);
     }
 
-    /// Notes that the reconciler has set this endpoint in the device.
+    /// Notes that the reconciler has set this endpoint in the tunnel.
     void written(Endpoint endpoint, PathTime now) {
         write = write == null ? null : write.written(endpoint, now);
     }
 
-    /// Takes the peer's state from the tunnel's device.
+    /// Takes the peer's state from the tunnel.
     ///
     /// @param endpoint null if the peer has none, or one inside the tunnel
-    void observe(PeerState device, @Nullable Endpoint endpoint, Instant wallTime, PathTime now) {
+    void observe(PeerState state, @Nullable Endpoint endpoint, Instant wallTime, PathTime now) {
         if (write != null && (write.isOver(endpoint, now) || overtakesRelay(endpoint))) {
             write = null;
         }
@@ -109,7 +109,7 @@ final class PeerPath {
         if (awaitsObservation()) {
             applyPass(Signal.OBSERVED, now);
         }
-        if (activity.observe(device, endpoint, wallTime, now)) {
+        if (activity.observe(state, endpoint, wallTime, now)) {
             apply(Signal.HEARD, now);
         } else if (works() && activity.isUnanswered(now)) {
             applyLoss(Signal.UNANSWERED, now);
@@ -374,7 +374,7 @@ final class PeerPath {
         return search.dueAt(now);
     }
 
-    /// The endpoint to set in the tunnel's device; null to keep the one that it has.
+    /// The endpoint to set in the tunnel; null to keep the one that it has.
     @Nullable Endpoint pending() {
         return write == null ? null : write.endpoint();
     }

@@ -146,21 +146,21 @@ public final class WireguardProcess {
 
     private int serve(TunnelOptions options, boolean reporting, @Nullable Runnable dropRoot)
             throws IOException {
-        UserspaceInterface device =
+        UserspaceInterface tunnel =
                 UserspaceInterface.start(options, () -> open(options), dropRoot);
-        Thread onSignal = new Thread(() -> endBySignal(device), "signal");
+        Thread onSignal = new Thread(() -> endBySignal(tunnel), "signal");
         Runtime.getRuntime().addShutdownHook(onSignal);
         if (reporting) {
             out.println(DetachedProcess.READY);
             out.close();
         }
-        Shutdown.Reason reason = device.await();
-        device.close();
+        Shutdown.Reason reason = tunnel.await();
+        tunnel.close();
         System.getLogger(WireguardProcess.class.getName())
                 .log(System.Logger.Level.INFO, "Tunnel stopped: {0}", reason.text);
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
-        } catch (IllegalStateException _) { // a signal stopped the device: the hook exits
+        } catch (IllegalStateException _) { // a signal stopped the tunnel: the hook exits
             return DONE;
         }
         return reason == Shutdown.Reason.FAILED ? FAILED : DONE;
@@ -182,11 +182,11 @@ public final class WireguardProcess {
         return tun;
     }
 
-    /// Takes the device down and exits with 0 after a signal, like `wireguard-go`; Java would exit
+    /// Takes the tunnel down and exits with 0 after a signal, like `wireguard-go`; Java would exit
     /// with the signal's number.
-    private static void endBySignal(UserspaceInterface device) {
-        device.stop();
-        device.awaitClosed();
+    private static void endBySignal(UserspaceInterface tunnel) {
+        tunnel.stop();
+        tunnel.awaitClosed();
         Runtime.getRuntime().halt(DONE);
     }
 

@@ -31,15 +31,15 @@ import warren.tunnel.userspace.UserspaceInterface;
 import warren.wireguard.Aead;
 import warren.wireguard.X25519;
 
-/// The training run that fills the AOT cache of the tunnel process, once per build. Two devices of
+/// The training run that fills the AOT cache of the tunnel process, once per build. Two tunnels of
 /// this process send each other every kind of packet over loopback, so that the cache holds the
 /// startup and handshake classes, and the JVM's profile of the packet loops.
 ///
-/// Needs no privileges: the devices are [TunPipe]s. It runs until C2 has compiled the loops.
+/// Needs no privileges: the tunnels are [TunPipe]s. It runs until C2 has compiled the loops.
 public final class WireguardTraining {
     private static final int SECONDS = 4;
 
-    /// A pause while a pipe is full, which leaves the processors to the devices and the compilers.
+    /// A pause while a pipe is full, which leaves the processors to the tunnels and the compilers.
     private static final long BUSY_NANOS = 200_000;
 
     private static final long FIRST_PACKET_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -166,7 +166,7 @@ public final class WireguardTraining {
         return new PrivateKey(bytes);
     }
 
-    /// Writes packets to one device and reads what arrives at the other, until `end`. On a busy
+    /// Writes packets to one tunnel and reads what arrives at the other, until `end`. On a busy
     /// machine, it waits beyond that for the first one.
     ///
     /// @return how many arrived

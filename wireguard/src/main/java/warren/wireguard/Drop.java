@@ -10,7 +10,7 @@ public enum Drop {
     UNKNOWN_TYPE,
     /// A handshake or cookie message whose length does not fit its type.
     WRONG_LENGTH,
-    /// A handshake message arrived while the device is down or has no private key.
+    /// A handshake message arrived while the tunnel is down or has no private key.
     NOT_READY,
     /// mac1 was not made for our public key.
     BAD_MAC1,

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Counts how often each [Drop] happened since the device was created. Thread-safe. Counting never
+/// Counts how often each [Drop] happened since the tunnel was created. Thread-safe. Counting never
 /// blocks, and in the steady state it does not allocate.
 public final class Drops {
     /// Contains every reason from the start, so the map itself never changes.

@@ -4,7 +4,7 @@ package warren.wireguard;
 import java.util.Arrays;
 import warren.net.IpAddress;
 
-/// Limits how many handshake messages of one source are processed while the device is under load
+/// Limits how many handshake messages of one source are processed while the tunnel is under load
 /// (whitepaper section 5.3): a token bucket for each IPv4 address and each IPv6 `/64`, 20 a second
 /// with a burst of 5, like the other implementations.
 ///
@@ -12,7 +12,7 @@ import warren.net.IpAddress;
 /// eight buckets; a secret hash chooses the set, so an attacker cannot target one. A full bucket
 /// carries no information and is reused. While all eight buckets of a set are in use, a ninth
 /// source is refused. Only sources that proved their address by a cookie get here, so an attacker
-/// needs as many real addresses to fill the table. Confined to the device's owner.
+/// needs as many real addresses to fill the table. Confined to the tunnel's owner.
 final class HandshakeRateLimiter {
     private static final long COST_NANOS = 1_000_000_000L / 20;
     private static final long FULL_NANOS = 5 * COST_NANOS;

@@ -10,23 +10,23 @@ import warren.net.Endpoint;
 import warren.net.PublicKey;
 
 /// Handles all datagrams but transport data. Cheap checks come first; only messages that pass them
-/// cost a key agreement. Whitepaper section 5.3. Callers hold the device's state lock.
+/// cost a key agreement. Whitepaper section 5.3. Callers hold the tunnel's state lock.
 final class HandshakeReceiver {
     /// How many sources the limiter distinguishes. Our choice: 96 KiB.
     private static final int LIMITED_SOURCES = 4096;
 
-    private final WireguardInterface device;
+    private final WireguardInterface tunnel;
     private final CookieIssuer cookies;
     private final LongAdder handshakes = new LongAdder();
 
     @GuardedBy("limiter")
     private final HandshakeRateLimiter limiter;
 
-    HandshakeReceiver(WireguardInterface device) {
-        this.device = device;
-        this.cookies = new CookieIssuer(device.random());
+    HandshakeReceiver(WireguardInterface tunnel) {
+        this.tunnel = tunnel;
+        this.cookies = new CookieIssuer(tunnel.random());
         byte[] secret = new byte[Long.BYTES];
-        device.random().fill(secret);
+        tunnel.random().fill(secret);
         this.limiter =
                 new HandshakeRateLimiter(
                         MemorySegment.ofArray(secret).get(MessageLayout.LE64, 0), LIMITED_SOURCES);
@@ -82,7 +82,7 @@ final class HandshakeReceiver {
             if (claimed == null) {
                 return Drop.HANDSHAKE_REFUSED;
             }
-            Peer peer = device.peer(claimed);
+            Peer peer = tunnel.peer(claimed);
             return peer == null ? Drop.UNKNOWN_PEER : peer.handshake().respond(incoming, arrival);
         } finally {
             incoming.wipe();
@@ -104,7 +104,7 @@ final class HandshakeReceiver {
     }
 
     private IndexTable.@Nullable Entry find(byte[] message, int at) {
-        return device.indices().find(MessageWriter.readInt(message, at));
+        return tunnel.indices().find(MessageWriter.readInt(message, at));
     }
 
     /// Copies the message out of shared memory, so that it cannot change between two checks.

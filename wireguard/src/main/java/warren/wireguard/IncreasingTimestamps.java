@@ -23,7 +23,7 @@ public final class IncreasingTimestamps implements TimestampSource {
     /// Keeps the bound through restarts.
     @FunctionalInterface
     public interface Reservation {
-        /// For devices that store nothing: after a restart only the clock orders handshakes.
+        /// For tunnels that store nothing: after a restart only the clock orders handshakes.
         Reservation NONE = _ -> true;
 
         /// Stores `bound` durably before it returns. Called once for each minute of timestamps,
@@ -49,7 +49,7 @@ public final class IncreasingTimestamps implements TimestampSource {
     private Tai64n bound;
 
     /// @param clock the wall clock
-    /// @param bound the last bound that an earlier device with the same private key reserved;
+    /// @param bound the last bound that an earlier tunnel with the same private key reserved;
     ///     [Tai64n#ZERO] if there was none
     public IncreasingTimestamps(InstantSource clock, Tai64n bound, Reservation reservation) {
         this.clock = clock;

@@ -3,10 +3,10 @@ package warren.wireguard;
 
 import warren.net.limit.TokenBucket;
 
-/// Decides whether the device is *under load* (whitepaper section 5.3), by the rate of handshake
+/// Decides whether the tunnel is *under load* (whitepaper section 5.3), by the rate of handshake
 /// messages. There is no handshake queue whose length could be used, and every message costs the
 /// same CPU time. Load lasts until the rate has not been exceeded for a second, so that the state
-/// does not flap. Confined to the device's owner.
+/// does not flap. Confined to the tunnel's owner.
 public final class LoadEstimator {
     private static final long HOLD_NANOS = 1_000_000_000L;
 
@@ -25,7 +25,7 @@ public final class LoadEstimator {
 
     /// Counts a handshake message.
     ///
-    /// @return whether the device is under load, this message included
+    /// @return whether the tunnel is under load, this message included
     public boolean onHandshake(long nowNanos) {
         if (!bucket.take(costNanos, nowNanos)) {
             loaded = true;

@@ -21,7 +21,7 @@ public final class Peer {
 
     private record ReplacedEndpoint(Endpoint endpoint, long untilNanos) {}
 
-    private final WireguardInterface device;
+    private final WireguardInterface tunnel;
     private volatile PublicKey publicKey;
     private final PeerHandshake handshake;
     private final KeypairSlots slots = new KeypairSlots();
@@ -45,11 +45,11 @@ public final class Peer {
     /// Whether a received packet has already triggered a rekey since the last completed handshake.
     private volatile boolean renewedOnReceive;
 
-    Peer(WireguardInterface device, PublicKey publicKey) {
-        this.device = device;
+    Peer(WireguardInterface tunnel, PublicKey publicKey) {
+        this.tunnel = tunnel;
         this.publicKey = publicKey;
-        this.handshake = new PeerHandshake(device, this);
-        this.staged = new StagedPackets(device.drops());
+        this.handshake = new PeerHandshake(tunnel, this);
+        this.staged = new StagedPackets(tunnel.drops());
     }
 
     public PublicKey publicKey() {
@@ -74,7 +74,7 @@ public final class Peer {
     /// Rechecks whether the endpoint is routed through the tunnel. Call it after route changes.
     public void checkEndpoint() {
         Endpoint known = endpoint.get();
-        inside = known != null && device.isInside(known.address());
+        inside = known != null && tunnel.isInside(known.address());
     }
 
     /// Forgets the sticky source address. Call it after a local address or route has changed.
@@ -115,21 +115,21 @@ public final class Peer {
 
     /// Routes `prefix` to this peer, taking it from whichever peer has exactly this prefix.
     public void allow(IpPrefix prefix) {
-        device.allow(this, prefix);
+        tunnel.allow(this, prefix);
     }
 
     /// Removes `prefix` if it belongs to this peer.
     public void disallow(IpPrefix prefix) {
-        device.allowedIps().remove(prefix, this);
+        tunnel.allowedIps().remove(prefix, this);
     }
 
     public void disallowAll() {
-        device.allowedIps().removeAll(this);
+        tunnel.allowedIps().removeAll(this);
     }
 
     /// Sorted.
     public List<IpPrefix> allowedIps() {
-        return device.allowedIps().prefixes(this);
+        return tunnel.allowedIps().prefixes(this);
     }
 
     // --- statistics
@@ -168,7 +168,7 @@ public final class Peer {
             return SealOutcome.DOWN;
         }
         if (!hasEndpoint()) {
-            device.drops().add(Drop.NO_ENDPOINT, to - from);
+            tunnel.drops().add(Drop.NO_ENDPOINT, to - from);
             return SealOutcome.NO_ENDPOINT;
         }
         Keypair keypair = slots.current();
@@ -218,10 +218,10 @@ public final class Peer {
         int length = IpHeader.packetLength(batch.memory, offset, present);
         batch.length[index] = length;
         if (length == 0) {
-            device.drops().add(Drop.MALFORMED_PACKET);
-        } else if (device.allowedIps().bySource(batch.memory, offset, length) != this) {
+            tunnel.drops().add(Drop.MALFORMED_PACKET);
+        } else if (tunnel.allowedIps().bySource(batch.memory, offset, length) != this) {
             batch.length[index] = 0;
-            device.drops().add(Drop.SOURCE_NOT_ALLOWED);
+            tunnel.drops().add(Drop.SOURCE_NOT_ALLOWED);
         }
     }
 
@@ -268,7 +268,7 @@ public final class Peer {
     }
 
     Drops drops() {
-        return device.drops();
+        return tunnel.drops();
     }
 
     void send(byte[] message, Endpoint to, Outbox outbox) {
@@ -377,7 +377,7 @@ public final class Peer {
     }
 
     private boolean isActive() {
-        return device.isUp() && !removed;
+        return tunnel.isUp() && !removed;
     }
 
     private boolean canSend(long nowNanos) {
@@ -391,7 +391,7 @@ public final class Peer {
             attemptsEnd.set(nowNanos + ProtocolConstants.REKEY_ATTEMPT_TIME);
         }
         if (!handshake.initiatedRecently(nowNanos)) {
-            device.initiate(this, nowNanos, outbox);
+            tunnel.initiate(this, nowNanos, outbox);
         }
     }
 
@@ -437,7 +437,7 @@ public final class Peer {
         synchronized (slots) {
             if (keypair.peerKey().equals(publicKey)) {
                 timers.handshakeCompleted();
-                lastHandshake = device.wallTime();
+                lastHandshake = tunnel.wallTime();
             }
         }
     }
@@ -450,7 +450,7 @@ public final class Peer {
             return;
         }
         boolean moved = inside || known == null || !known.address().equals(source.address());
-        if (!moved || !device.isInside(source.address())) {
+        if (!moved || !tunnel.isInside(source.address())) {
             endpoint.set(source);
             inside = false;
         }

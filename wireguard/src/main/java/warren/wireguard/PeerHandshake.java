@@ -11,10 +11,10 @@ import warren.net.PresharedKey;
 /// once, both handshakes may complete, and [KeypairSlots] keeps both sessions.
 ///
 /// Guarded by `this`, which is held through key agreements. The data path takes this lock only to
-/// begin a handshake of the same peer. Callers pass in our static keys and hold the device's state
+/// begin a handshake of the same peer. Callers pass in our static keys and hold the tunnel's state
 /// lock.
 final class PeerHandshake {
-    private final WireguardInterface device;
+    private final WireguardInterface tunnel;
     private final Peer peer;
 
     /// When the next initiation may be sent: at most one in 5 s (whitepaper section 6.1).
@@ -42,8 +42,8 @@ final class PeerHandshake {
     @GuardedBy("this")
     private final Deadline floodLimit = new Deadline();
 
-    PeerHandshake(WireguardInterface device, Peer peer) {
-        this.device = device;
+    PeerHandshake(WireguardInterface tunnel, Peer peer) {
+        this.tunnel = tunnel;
         this.peer = peer;
         this.cookie = new PeerCookie(peer.publicKey());
     }
@@ -103,10 +103,10 @@ final class PeerHandshake {
             return;
         }
         abandon();
-        IndexTable.Entry entry = device.indices().allocate(peer);
+        IndexTable.Entry entry = tunnel.indices().allocate(peer);
         OutgoingInitiation begun =
                 OutgoingInitiation.create(
-                        entry, self, staticShared, device.timestamps().next(), device.random());
+                        entry, self, staticShared, tunnel.timestamps().next(), tunnel.random());
         if (begun == null) {
             entry.release();
             return;
@@ -115,7 +115,7 @@ final class PeerHandshake {
         peer.slots().sentInitiation();
         nextInitiation.set(nowNanos + ProtocolConstants.REKEY_TIMEOUT);
         cookie.addMacs(begun.message(), MessageLayout.INITIATION_MAC1, nowNanos);
-        peer.timers().jitter(device.jitterNanos());
+        peer.timers().jitter(tunnel.jitterNanos());
         peer.timers().sentInitiation(nowNanos);
         peer.send(begun.message(), to, outbox);
     }
@@ -137,9 +137,9 @@ final class PeerHandshake {
         }
         greatestTimestamp = timestamp;
         floodLimit.set(now + ProtocolConstants.INITIATION_INTERVAL_MIN);
-        IndexTable.Entry entry = device.indices().allocate(peer);
+        IndexTable.Entry entry = tunnel.indices().allocate(peer);
         byte[] response = new byte[MessageLayout.RESPONSE_LENGTH];
-        TransportKeys keys = incoming.respond(response, entry.index, preshared, device.random());
+        TransportKeys keys = incoming.respond(response, entry.index, preshared, tunnel.random());
         if (keys == null) {
             entry.release();
             return Drop.HANDSHAKE_REFUSED;
@@ -183,13 +183,13 @@ final class PeerHandshake {
             long nowNanos) {
         Keypair keypair =
                 new Keypair(
-                        device.aead(),
+                        tunnel.aead(),
                         keys,
                         entry,
                         remoteIndex,
                         initiator,
                         nowNanos,
-                        device.lanes());
+                        tunnel.lanes());
         keys.wipe();
         entry.keypair = keypair;
         return keypair;

@@ -9,6 +9,6 @@ public enum SealOutcome {
     STAGED,
     /// The peer has no endpoint. Counted; the caller may tell the sender "destination unreachable".
     NO_ENDPOINT,
-    /// The device is down or the peer was removed; dropped.
+    /// The tunnel is down or the peer was removed; dropped.
     DOWN,
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// Our key pair and the keys derived from it alone. Immutable until destroyed; the device's state
+/// Our key pair and the keys derived from it alone. Immutable until destroyed; the tunnel's state
 /// lock prevents its use after that.
 final class StaticKeys {
     final PublicKey publicKey;

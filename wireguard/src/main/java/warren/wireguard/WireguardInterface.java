@@ -53,7 +53,7 @@ public final class WireguardInterface {
     private volatile boolean up;
     private volatile Predicate<IpAddress> inside = _ -> false;
 
-    /// A device that is down and has no key and no peers.
+    /// A tunnel that is down and has no key and no peers.
     ///
     /// @param lanes how many lanes may seal packets of one session at the same time: see [Outbox]
     /// @param timestamps of our initiations
@@ -115,7 +115,7 @@ public final class WireguardInterface {
 
     /// Gives a peer another public key, and keeps its configuration, counters and sessions. If it
     /// is in use, a handshake starts at once; equal keys do only that. Does nothing if `from` is
-    /// unknown, or if `to` belongs to another peer or this device.
+    /// unknown, or if `to` belongs to another peer or this tunnel.
     public void rotatePeerKey(PublicKey from, PublicKey to, long nowNanos, Outbox outbox) {
         writing.lock();
         try {
@@ -332,7 +332,7 @@ public final class WireguardInterface {
         return drops;
     }
 
-    /// Begins a handshake with `peer` if the device is up and has a private key.
+    /// Begins a handshake with `peer` if the tunnel is up and has a private key.
     void initiate(Peer peer, long nowNanos, Outbox outbox) {
         reading.lock();
         try {

@@ -141,20 +141,20 @@ final class DataPlane implements Feature {
     }
 
     private Reconciler newReconciler(ContainerStep step) {
-        Tunnel device = core.host().tunnel();
+        Tunnel wireguard = core.host().tunnel();
         AgentConfig config = core.config();
         var firewall =
                 new FirewallStep(
                         core.kernel(),
                         core.filter(),
-                        device,
+                        wireguard,
                         this::ports,
                         core.hostPorts(),
                         config.get(Settings.DEVICE_PORT));
         var keys = new TunnelKeys(core.saved().identity(), () -> core.gossip().keyring().secrets());
         var tunnel =
                 new TunnelStep(
-                        device,
+                        wireguard,
                         core.kernel(),
                         core.self(),
                         core.saved().tunnelKey(),

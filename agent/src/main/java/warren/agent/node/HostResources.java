@@ -73,7 +73,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
         }
     }
 
-    /// Removes the eBPF programs, routes, VXLAN device and firewall rules, and restores the
+    /// Removes the eBPF programs, routes, VXLAN link and firewall rules, and restores the
     /// sysctls.
     void clearKernel() throws IOException {
         host.removeFastPath();

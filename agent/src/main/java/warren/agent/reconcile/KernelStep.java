@@ -189,7 +189,7 @@ public final class KernelStep {
         ClusterId cluster = map.cluster().id();
         return new NodeNetwork(
                 tunnel,
-                vxlan.device(snapshot),
+                vxlan.usedLink(snapshot),
                 map.mtu(),
                 NodeAddress.nodes(cluster),
                 NodeAddress.of(cluster, map.own().id()),

@@ -60,7 +60,7 @@ public final class TunnelStep {
         this.ownKey = new X25519().publicKey(privateKey);
     }
 
-    /// Gives the device another key with the next [#apply]; the old one is wiped.
+    /// Gives the tunnel another key with the next [#apply]; the old one is wiped.
     void useKey(PrivateKey key) {
         PrivateKey old = privateKey;
         privateKey = key;
@@ -102,9 +102,9 @@ public final class TunnelStep {
         return desired.compute(map, contacts, ownKey, now, nowNanos);
     }
 
-    /// Applies the differences between the map and the device.
+    /// Applies the differences between the map and the tunnel.
     ///
-    /// @param state the device's, which the caller wipes
+    /// @param state the tunnel's, which the caller wipes
     /// @return whether any key or peer was changed
     boolean apply(
             NetworkMap map,

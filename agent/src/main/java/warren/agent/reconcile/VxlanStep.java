@@ -34,7 +34,7 @@ import warren.linux.route.Link;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Finds the peers on trusted subnets, and maintains the VXLAN device that reaches them. Confined
+/// Finds the peers on trusted subnets, and maintains the VXLAN link that reaches them. Confined
 /// to the reconcile loop.
 public final class VxlanStep {
     /// A failure changes links, which causes the next pass at once.
@@ -49,10 +49,10 @@ public final class VxlanStep {
     private List<NftRuleset.VxlanSender> near = List.of();
     private @Nullable Map<NodeId, IpAddress> inherited;
 
-    /// Whether the device exists.
+    /// Whether the link exists.
     private boolean ready;
 
-    /// When to try again to create the device, and why it failed; null if it did not.
+    /// When to try again to create the link, and why it failed; null if it did not.
     private long retryNanos;
 
     private @Nullable Diagnosis failure;
@@ -121,13 +121,13 @@ public final class VxlanStep {
         return remotes;
     }
 
-    /// The nodes that may send by VXLAN. None until the device exists, because any local program
+    /// The nodes that may send by VXLAN. None until the link exists, because any local program
     /// could bind its port and read their traffic.
     List<NftRuleset.VxlanSender> near() {
         return ready ? near : List.of();
     }
 
-    /// Creates the device if a peer needs it. If the host cannot have one, this node trusts no
+    /// Creates the link if a peer needs it. If the host cannot have one, this node trusts no
     /// subnet, so that others do not send to it by VXLAN.
     ///
     /// @return whether [#near] has changed
@@ -183,8 +183,8 @@ public final class VxlanStep {
                 .fix("stop trusting each subnet on this node", "warren trust SUBNET --remove");
     }
 
-    /// The device, or null if no peer needs it.
-    @Nullable Link device(Snapshot snapshot) {
+    /// The link, or null if no peer needs it.
+    @Nullable Link usedLink(Snapshot snapshot) {
         return near.isEmpty() ? null : snapshot.link(VxlanInterface.NAME);
     }
 }

@@ -3,8 +3,8 @@ package warren.linux.route;
 
 import warren.net.IpAddress;
 
-/// Where a VXLAN device sends the frames to a link-layer address. Immutable.
+/// Where a VXLAN link sends the frames to a link-layer address. Immutable.
 ///
-/// @param link index of the device
+/// @param link index of the VXLAN link
 /// @param remote on the underlay
 public record FdbEntry(int link, MacAddress linkAddress, IpAddress remote) {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param address null for a link without link-layer addresses, such as a TUN device
 /// @param alias free text from the link's creator; null if it has none
 /// @param master index of the bridge or VRF the link belongs to, or 0
-/// @param peer index of the lower device or, for a veth, of its other end, in the namespace
+/// @param peer index of the lower link or, for a veth, of its other end, in the namespace
 ///     `peerNamespace`; 0 if there is none
 /// @param peerNamespace this namespace's id for the one that contains the peer, or -1 if both are
 ///     the same

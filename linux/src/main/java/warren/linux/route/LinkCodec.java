@@ -18,7 +18,7 @@ final class LinkCodec {
     private static final int AF_UNSPEC = 0;
 
     /// `struct ifla_vxlan_port_range`, big-endian: 512 to 1023. Only root can use these ports, so
-    /// receivers can tell the device from other programs. The upper bound is inclusive in kernels
+    /// receivers can tell the link from other programs. The upper bound is inclusive in kernels
     /// since March 2026, and exclusive before.
     private static final byte[] SOURCE_PORTS = {2, 0, 3, (byte) 0xff};
 

@@ -11,7 +11,7 @@ public sealed interface NewLink {
 
     LinkSettings settings();
 
-    /// A kernel WireGuard device without keys or peers. `warren.linux.wireguard` configures it.
+    /// A kernel WireGuard link without keys or peers. `warren.linux.wireguard` configures it.
     record Wireguard(String name, LinkSettings settings) implements NewLink {
         public Wireguard {
             LinkSettings.requireName(name);
@@ -25,7 +25,7 @@ public sealed interface NewLink {
         }
     }
 
-    /// A VXLAN device without learning and without a default destination: FDB entries say where
+    /// A VXLAN link without learning and without a default destination: FDB entries say where
     /// frames go. Over IPv4 its packets have no UDP checksum: some kernels send wrong ones if the
     /// inner checksum is offloaded to the NIC and the path has a NAT.
     ///

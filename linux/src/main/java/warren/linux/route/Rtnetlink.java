@@ -260,7 +260,7 @@ public final class Rtnetlink implements AutoCloseable {
                 Errno.ENOENT);
     }
 
-    /// The forwarding database of a VXLAN device.
+    /// The forwarding database of a VXLAN link.
     public List<FdbEntry> fdb(int link) throws IOException {
         return list("fdb", RtnetlinkConstants.RTM_GETNEIGH, FdbCodec.query(link), FdbCodec::decode);
     }

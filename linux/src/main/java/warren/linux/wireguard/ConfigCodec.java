@@ -11,11 +11,11 @@ import warren.net.InterfaceConfig;
 import warren.net.IpPrefix;
 import warren.net.PeerConfig;
 
-/// A change to a device as requests `WG_CMD_SET_DEVICE`. The attributes are described at the top of
+/// A change to a tunnel as requests `WG_CMD_SET_DEVICE`. The attributes are described at the top of
 /// `include/uapi/linux/wireguard.h`.
 ///
 /// The list of peers is one attribute, of 65,535 bytes at most, so a large change takes several
-/// requests: the first has the device attributes, and a peer that does not fit continues in the
+/// requests: the first has the tunnel attributes, and a peer that does not fit continues in the
 /// next with the rest of its allowed IPs.
 final class ConfigCodec {
     /// The size limit for the peers of one request, as estimated by [#cost].
@@ -43,7 +43,7 @@ final class ConfigCodec {
     /// The same change in parts that fit a request each.
     static List<InterfaceConfig> split(InterfaceConfig change) {
         List<InterfaceConfig> parts = new ArrayList<>();
-        InterfaceConfig device = change;
+        InterfaceConfig settings = change;
         List<PeerConfig> peers = new ArrayList<>();
         int room = MAX_BYTES;
         for (PeerConfig peer : change.peers()) {
@@ -59,15 +59,15 @@ final class ConfigCodec {
                                     .changingAllowedIps(
                                             List.of(), all.subList(fitting, all.size()));
                 }
-                parts.add(device.withPeers(peers));
-                device = InterfaceConfig.unchanged();
+                parts.add(settings.withPeers(peers));
+                settings = InterfaceConfig.unchanged();
                 peers = new ArrayList<>();
                 room = MAX_BYTES;
             }
             peers.add(rest);
             room -= cost(rest);
         }
-        parts.add(device.withPeers(peers));
+        parts.add(settings.withPeers(peers));
         return parts;
     }
 

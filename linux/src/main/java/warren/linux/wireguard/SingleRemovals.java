@@ -28,7 +28,7 @@ final class SingleRemovals {
 
     /// The same change without single removals.
     ///
-    /// @param now the device's state; a prefix is removed only if that peer owns it
+    /// @param now the tunnel's state; a prefix is removed only if that peer owns it
     static InterfaceConfig replace(InterfaceConfig change, InterfaceState now) {
         Set<IpPrefix> given = new HashSet<>();
         change.peers().forEach(peer -> given.addAll(peer.allowedIps().added()));

@@ -22,8 +22,8 @@ import warren.net.PresharedKey;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// Reads a device from the messages of a dump, `WG_CMD_GET_DEVICE`. The first message describes the
-/// device, and later ones may repeat that. A peer whose allowed IPs did not fit continues in the
+/// Reads a tunnel from the messages of a dump, `WG_CMD_GET_DEVICE`. The first message describes the
+/// tunnel, and later ones may repeat that. A peer whose allowed IPs did not fit continues in the
 /// next message, which has its key and the rest of them. Not thread-safe: used for one dump only.
 final class StateCodec {
     private @Nullable PrivateKey privateKey;
@@ -143,7 +143,7 @@ final class StateCodec {
         return family == (address.isV4() ? SocketCalls.AF_INET : SocketCalls.AF_INET6);
     }
 
-    /// The device, after the last message.
+    /// The tunnel, after the last message.
     InterfaceState state() {
         List<PeerState> all = new ArrayList<>();
         peers.forEach(

@@ -15,7 +15,7 @@ import warren.linux.netlink.PayloadWriter;
 import warren.net.InterfaceConfig;
 import warren.net.InterfaceState;
 
-/// Reads and changes the kernel's WireGuard devices in one network namespace. Thread-safe.
+/// Reads and changes the kernel's WireGuard tunnels in one network namespace. Thread-safe.
 public final class Wireguard implements AutoCloseable {
     private static final String FAMILY = "wireguard"; // WG_GENL_NAME
 
@@ -40,7 +40,7 @@ public final class Wireguard implements AutoCloseable {
         }
     }
 
-    /// A consistent snapshot of a device's state.
+    /// A consistent snapshot of a tunnel's state.
     ///
     /// @throws NetlinkException with `ENODEV` if there is no such interface, and with `EOPNOTSUPP`
     ///     if it is of another kind
@@ -66,7 +66,7 @@ public final class Wireguard implements AutoCloseable {
         return state.state();
     }
 
-    /// Changes a device. If the kernel rejects an attribute, those before it stay applied.
+    /// Changes a tunnel. If the kernel rejects an attribute, those before it stay applied.
     public void set(String interfaceName, InterfaceConfig change) throws IOException {
         InterfaceConfig whole = change;
         if (SingleRemovals.has(change)) {

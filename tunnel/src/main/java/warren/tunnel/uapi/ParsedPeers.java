@@ -45,7 +45,7 @@ public final class ParsedPeers {
         return KEY_LINE_BYTES + entry.text.length;
     }
 
-    /// Forgets the peers that the device no longer has.
+    /// Forgets the peers that the tunnel no longer has.
     void retain(List<PeerState> peers) {
         if (entries.size() > peers.size()) {
             entries.keySet()

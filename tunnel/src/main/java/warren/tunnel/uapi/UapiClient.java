@@ -8,26 +8,26 @@ import warren.net.InterfaceConfig;
 import warren.net.InterfaceState;
 import warren.net.KeyChange;
 
-/// Reads and changes a running userspace device, ours or `wireguard-go`, through its UAPI socket.
+/// Reads and changes a running userspace tunnel, ours or `wireguard-go`, through its UAPI socket.
 /// Immutable and thread-safe. Each request opens a connection of its own, so it also reaches a
-/// device that was restarted.
+/// tunnel that was restarted.
 public final class UapiClient {
     /// The directory in which every userspace implementation listens, and in which `wg` looks.
     public static final Path SOCKET_DIRECTORY = Path.of("/var/run/wireguard");
 
-    /// The response timeout: a device needs milliseconds, unless it is stopped.
+    /// The response timeout: a tunnel needs milliseconds, unless it is stopped.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Path socket;
 
-    /// @param socket the device's socket, in any directory
+    /// @param socket the tunnel's socket, in any directory
     public UapiClient(Path socket) {
         this.socket = socket;
     }
 
-    /// The device's configuration and the state of its peers.
+    /// The tunnel's configuration and the state of its peers.
     ///
-    /// @throws IOException if the device is missing, does not answer within [#TIMEOUT], refuses
+    /// @throws IOException if the tunnel is missing, does not answer within [#TIMEOUT], refuses
     ///     ([UapiException]) or does not speak the protocol
     public InterfaceState get() throws IOException {
         return get(new ParsedPeers());
@@ -41,8 +41,8 @@ public final class UapiClient {
         }
     }
 
-    /// Applies a change. If the device refuses a line ([UapiException]), it may have applied the
-    /// lines before it: `wireguard-go` does so always, our device only if the operating system
+    /// Applies a change. If the tunnel refuses a line ([UapiException]), it may have applied the
+    /// lines before it: `wireguard-go` does so always, our tunnel only if the operating system
     /// refused.
     ///
     /// @throws IOException as [#get()]
@@ -55,7 +55,7 @@ public final class UapiClient {
 
     /// Changes keys and keeps sessions.
     ///
-    /// @throws IOException as [#get()]; devices without this extension close the connection
+    /// @throws IOException as [#get()]; tunnels without this extension close the connection
     public void rotate(KeyChange change) throws IOException {
         try (UapiOutput out = new UapiOutput()) {
             UapiRotateCodec.write(change, out);
@@ -63,7 +63,7 @@ public final class UapiClient {
         }
     }
 
-    /// @throws IOException as [#get()]; devices without this extension close the connection
+    /// @throws IOException as [#get()]; tunnels without this extension close the connection
     public TunnelCounters counters() throws IOException {
         try (UapiOutput out = new UapiOutput();
                 UapiConnection connection = UapiConnection.open(socket, TIMEOUT)) {

@@ -34,7 +34,7 @@ final class UapiConnection implements AutoCloseable {
     static UapiConnection open(Path socket, Duration timeout) throws IOException {
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
-            // A blocking call would wait forever for a device whose backlog stays full.
+            // A blocking call would wait forever for a tunnel whose backlog stays full.
             channel.configureBlocking(false);
             channel.connect(UnixDomainSocketAddress.of(socket));
             Selector selector = Selector.open();

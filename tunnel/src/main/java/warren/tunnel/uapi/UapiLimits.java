@@ -12,7 +12,7 @@ final class UapiLimits {
     static final int REQUEST_BYTES = 4 << 20;
 
     /// The largest response that the client accepts: twice the largest request, because of the
-    /// counters. A compromised device must not be able to exhaust the agent's heap.
+    /// counters. A compromised tunnel must not be able to exhaust the agent's heap.
     static final int RESPONSE_BYTES = 8 << 20;
 
     /// The largest response to `counters=1`, which has about twenty lines.

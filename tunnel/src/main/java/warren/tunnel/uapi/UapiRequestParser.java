@@ -129,10 +129,10 @@ final class UapiRequestParser implements AutoCloseable {
     }
 
     private @Nullable UapiLine inSection(UapiKey key) {
-        return peerSelected ? peerLine(key) : deviceLine(key);
+        return peerSelected ? peerLine(key) : interfaceLine(key);
     }
 
-    private @Nullable UapiLine deviceLine(UapiKey key) {
+    private @Nullable UapiLine interfaceLine(UapiKey key) {
         return switch (key) {
             case PRIVATE_KEY ->
                     input.key32(bytes -> new UapiLine.SetPrivateKey(new PrivateKey(bytes)));

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Serves a device on its UAPI socket, each connection on a virtual thread of its own. Also notices
-/// when the socket's file is removed, which by convention stops the device. Thread-safe.
+/// Serves a tunnel on its UAPI socket, each connection on a virtual thread of its own. Also notices
+/// when the socket's file is removed, which by convention stops the tunnel. Thread-safe.
 public final class UapiServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(UapiServer.class.getName());
 

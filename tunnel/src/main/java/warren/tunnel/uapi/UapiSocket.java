@@ -13,8 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import warren.linux.privilege.PinnedFile;
 import warren.tunnel.files.UnixSockets;
 
-/// The listening Unix socket of a device and its name in the file system. Any process that can
-/// connect can read the device's private key, so only the socket's owner has access, from the
+/// The listening Unix socket of a tunnel and its name in the file system. Any process that can
+/// connect can read the tunnel's private key, so only the socket's owner has access, from the
 /// start. The socket is bound in a private directory and only then linked to its name; linking also
 /// fails, rather than replace another process's socket. Thread-safe.
 public final class UapiSocket implements AutoCloseable {

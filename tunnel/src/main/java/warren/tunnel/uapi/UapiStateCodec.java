@@ -12,8 +12,8 @@ import warren.net.PeerState;
 import warren.net.PrivateKey;
 import warren.net.PublicKey;
 
-/// Writes and reads the response to `get=1`: the device's lines, then those of each peer, which
-/// start with `public_key`. Reading skips unknown names, for compatibility with newer devices.
+/// Writes and reads the response to `get=1`: the tunnel's lines, then those of each peer, which
+/// start with `public_key`. Reading skips unknown names, for compatibility with newer tunnels.
 final class UapiStateCodec {
     private UapiStateCodec() {}
 
@@ -55,7 +55,7 @@ final class UapiStateCodec {
     ///
     /// @param operation the request's name in errors, such as `get /var/run/wireguard/wg0.sock`
     /// @param previous the peers of the previous response, which this call updates
-    /// @throws UapiException if the device answered with an error
+    /// @throws UapiException if the tunnel answered with an error
     /// @throws IOException if the response is truncated or invalid
     static InterfaceState read(UapiInput in, String operation, ParsedPeers previous)
             throws IOException {
@@ -112,7 +112,7 @@ final class UapiStateCodec {
                                 Integer.MAX_VALUE);
                 return errno >= 0;
             }
-            return peer == null ? deviceLine(key, in) : peer.line(key, in);
+            return peer == null ? interfaceLine(key, in) : peer.line(key, in);
         }
 
         InterfaceState finish(String operation) throws IOException {
@@ -143,7 +143,7 @@ final class UapiStateCodec {
             }
         }
 
-        private boolean deviceLine(UapiKey key, UapiInput in) {
+        private boolean interfaceLine(UapiKey key, UapiInput in) {
             if (key == UapiKey.PRIVATE_KEY) {
                 privateKey = in.key32(PrivateKey::new);
                 return privateKey != null;

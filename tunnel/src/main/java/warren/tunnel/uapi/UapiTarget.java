@@ -7,9 +7,9 @@ import warren.linux.errno.Errno;
 import warren.net.InterfaceState;
 import warren.net.KeyChange;
 
-/// A device behind a UAPI socket. Implementations are thread-safe.
+/// A tunnel behind a UAPI socket. Implementations are thread-safe.
 public interface UapiTarget {
-    /// A copy of the device's state, whose keys the caller destroys.
+    /// A copy of the tunnel's state, whose keys the caller destroys.
     InterfaceState state();
 
     /// Applies the lines of one request in order. The caller wipes the keys in them.
@@ -25,7 +25,7 @@ public interface UapiTarget {
         return Errno.EINVAL;
     }
 
-    /// Null if the device has none.
+    /// Null if the tunnel has none.
     default @Nullable TunnelCounters counters() {
         return null;
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The configuration protocol of userspace WireGuard, by which stock `wg` and the agent control a
-/// device: text lines over a Unix socket in `/var/run/wireguard`. `UapiServer` serves any
+/// tunnel: text lines over a Unix socket in `/var/run/wireguard`. `UapiServer` serves any
 /// `UapiTarget`; `UapiClient` queries any implementation, ours or `wireguard-go`. Plain blocking
 /// code on virtual threads. Requests are untrusted: their size is limited, and invalid ones get an
 /// error number.

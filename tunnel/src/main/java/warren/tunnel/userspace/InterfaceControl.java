@@ -23,17 +23,17 @@ import warren.wireguard.Outbox;
 import warren.wireguard.Peer;
 import warren.wireguard.WireguardInterface;
 
-/// Changes a device at run time, because of UAPI requests, the state of its interface, and timers.
+/// Changes a tunnel at run time, because of UAPI requests, the state of its interface, and timers.
 /// All changes hold one lock, which the packet loops do not take for packets. Thread-safe.
 ///
-/// | interface | sockets | device |
+/// | interface | sockets | tunnel |
 /// |-----------|---------|--------|
 /// | down      | closed  | down   |
 /// | not yet up, with port, key and peers | bound, not read | down |
 /// | up        | open    | up     |
 /// | up, port refused | closed | down, tried again every second |
 ///
-/// A device that gives up root stays down until a request sets its port. It binds that port at
+/// A tunnel that gives up root stays down until a request sets its port. It binds that port at
 /// once, and keeps the sockets open while the interface is down.
 final class InterfaceControl implements UapiTarget {
     /// How late a timer may run, per peer: 20 ms with a thousand peers.
@@ -42,7 +42,7 @@ final class InterfaceControl implements UapiTarget {
     private static final System.Logger LOG = System.getLogger(InterfaceControl.class.getName());
 
     private final Object lock = new Object();
-    private final WireguardInterface device;
+    private final WireguardInterface tunnel;
     private final StoredTimestamps timestamps;
     private final TunLink link;
     private final ListenPort listenPort;
@@ -73,7 +73,7 @@ final class InterfaceControl implements UapiTarget {
     @GuardedBy("lock")
     private @Nullable Thread timer;
 
-    /// Why the device is down although its interface is up; null otherwise. Retries are silent, but
+    /// Why the tunnel is down although its interface is up; null otherwise. Retries are silent, but
     /// a request that sets the port gets the error.
     @GuardedBy("lock")
     private @Nullable ErrnoException portError;
@@ -84,7 +84,7 @@ final class InterfaceControl implements UapiTarget {
 
     /// @param dropRoot runs once the port is bound, before anything is received; may be null
     InterfaceControl(
-            WireguardInterface device,
+            WireguardInterface tunnel,
             StoredTimestamps timestamps,
             TunLink link,
             ListenPort listenPort,
@@ -93,7 +93,7 @@ final class InterfaceControl implements UapiTarget {
             LongSupplier nanoClock,
             @Nullable Runnable dropRoot) {
         this.dropRoot = dropRoot;
-        this.device = device;
+        this.tunnel = tunnel;
         this.timestamps = timestamps;
         this.link = link;
         this.listenPort = listenPort;
@@ -106,9 +106,9 @@ final class InterfaceControl implements UapiTarget {
     public TunnelCounters counters() {
         Map<String, Long> drops = new HashMap<>();
         for (Drop reason : Drop.values()) {
-            drops.put(reason.name().toLowerCase(Locale.ROOT), device.drops().count(reason));
+            drops.put(reason.name().toLowerCase(Locale.ROOT), tunnel.drops().count(reason));
         }
-        return new TunnelCounters(device.handshakes(), drops);
+        return new TunnelCounters(tunnel.handshakes(), drops);
     }
 
     @Override
@@ -116,10 +116,10 @@ final class InterfaceControl implements UapiTarget {
         synchronized (lock) {
             followInterface();
             List<PeerState> peers = new ArrayList<>();
-            for (Peer peer : device.peers()) {
+            for (Peer peer : tunnel.peers()) {
                 peers.add(state(peer));
             }
-            return new InterfaceState(device.privateKey(), port, mark, peers);
+            return new InterfaceState(tunnel.privateKey(), port, mark, peers);
         }
     }
 
@@ -152,28 +152,28 @@ final class InterfaceControl implements UapiTarget {
     public int rotate(KeyChange change) {
         synchronized (lock) {
             if (change.privateKey() != null) {
-                device.rotatePrivateKey(change.privateKey());
-                timestamps.replace(device.publicKey());
+                tunnel.rotatePrivateKey(change.privateKey());
+                timestamps.replace(tunnel.publicKey());
             }
             change.peers()
                     .forEach(
                             (from, to) ->
-                                    device.rotatePeerKey(from, to, nanoClock.getAsLong(), outbox));
+                                    tunnel.rotatePeerKey(from, to, nanoClock.getAsLong(), outbox));
             drain();
             return 0;
         }
     }
 
-    /// Brings sockets and device in line with the interface. Called when it may have changed, and
+    /// Brings sockets and tunnel in line with the interface. Called when it may have changed, and
     /// every second.
     void followInterface() {
         synchronized (lock) {
             boolean wanted = link.refresh();
-            if (wanted && !device.isUp() && dropRoot == null) {
+            if (wanted && !tunnel.isUp() && dropRoot == null) {
                 up();
             } else if (!wanted) {
                 portError = null;
-                if (device.isUp()) {
+                if (tunnel.isUp()) {
                     down();
                 }
             }
@@ -187,7 +187,7 @@ final class InterfaceControl implements UapiTarget {
         synchronized (lock) {
             inner.forget();
             if (endpointChecks.request()) { // otherwise the pending check does this too
-                device.peers().forEach(Peer::forgetSource);
+                tunnel.peers().forEach(Peer::forgetSource);
                 LockSupport.unpark(timer);
             }
         }
@@ -199,8 +199,8 @@ final class InterfaceControl implements UapiTarget {
     long onTimer() {
         synchronized (lock) {
             timer = Thread.currentThread();
-            List<Peer> peers = device.peers();
-            if (reserving && device.publicKey() != null && !peers.isEmpty()) {
+            List<Peer> peers = tunnel.peers();
+            if (reserving && tunnel.publicKey() != null && !peers.isEmpty()) {
                 reserve();
             }
             long now = nanoClock.getAsLong();
@@ -209,7 +209,7 @@ final class InterfaceControl implements UapiTarget {
                 peers.forEach(Peer::checkEndpoint);
                 now = nanoClock.getAsLong();
             }
-            long deadline = device.onTimer(now, outbox);
+            long deadline = tunnel.onTimer(now, outbox);
             sender.drain(outbox, link.mtu(), now);
             // Each call visits all peers, so deadlines that lie close together share one.
             long earliest = now + peers.size() * TIMER_SLACK_PER_PEER_NANOS;
@@ -241,8 +241,8 @@ final class InterfaceControl implements UapiTarget {
     private void apply(UapiLine line, PeerCursor cursor) throws ErrnoException {
         switch (line) {
             case UapiLine.SetPrivateKey set -> {
-                device.setPrivateKey(set.key());
-                timestamps.use(device.publicKey());
+                tunnel.setPrivateKey(set.key());
+                timestamps.use(tunnel.publicKey());
             }
             case UapiLine.SetListenPort set -> listen(set.port());
             case UapiLine.SetFwmark set -> mark(set.mark());
@@ -264,7 +264,7 @@ final class InterfaceControl implements UapiTarget {
     @GuardedBy("lock")
     private void apply(UapiLine.Flag flag, PeerCursor cursor) {
         switch (flag) {
-            case REPLACE_PEERS -> device.removePeers();
+            case REPLACE_PEERS -> tunnel.removePeers();
             case UPDATE_ONLY -> cursor.updateOnly();
             case REMOVE -> cursor.remove();
             case REPLACE_ALLOWED_IPS -> {
@@ -308,10 +308,10 @@ final class InterfaceControl implements UapiTarget {
         if (dropRoot != null || listenPort.isPinned()) {
             listenPort.bind(wanted, mark);
             port = wanted;
-        } else if (device.isUp()) {
+        } else if (tunnel.isUp()) {
             listenPort.open(wanted, mark);
             port = listenPort.number();
-            device.peers().forEach(Peer::forgetSource);
+            tunnel.peers().forEach(Peer::forgetSource);
         } else {
             port = wanted;
             listenPort.release();
@@ -319,7 +319,7 @@ final class InterfaceControl implements UapiTarget {
         }
     }
 
-    /// Binds the port of a device that could answer before its interface is up, so that peers that
+    /// Binds the port of a tunnel that could answer before its interface is up, so that peers that
     /// are up earlier are not refused. Ignores a port that is not available yet: [#up] tries again.
     @GuardedBy("lock")
     private void reserve() {
@@ -355,8 +355,8 @@ final class InterfaceControl implements UapiTarget {
             portError = e;
             return;
         }
-        listenPort.startSending(); // the loops may start a handshake as soon as the device is up
-        device.up(nanoClock.getAsLong(), outbox);
+        listenPort.startSending(); // the loops may start a handshake as soon as the tunnel is up
+        tunnel.up(nanoClock.getAsLong(), outbox);
         listenPort.startReceiving(); // not earlier: the loops would drop the datagrams that waited
         port = listenPort.number();
         drain();
@@ -369,10 +369,10 @@ final class InterfaceControl implements UapiTarget {
 
     @GuardedBy("lock")
     private void down() {
-        if (device.isUp()) {
+        if (tunnel.isUp()) {
             LOG.log(System.Logger.Level.INFO, "Interface is down");
         }
-        device.down();
+        tunnel.down();
         listenPort.closeUnlessPinned();
     }
 
@@ -403,7 +403,7 @@ final class InterfaceControl implements UapiTarget {
         void select(PublicKey key) {
             settle();
             selected = key;
-            peer = device.peer(key);
+            peer = tunnel.peer(key);
             created = false;
         }
 
@@ -411,7 +411,7 @@ final class InterfaceControl implements UapiTarget {
         /// not be created.
         @Nullable Peer peer() {
             if (peer == null && selected != null) {
-                peer = device.addPeer(selected);
+                peer = tunnel.addPeer(selected);
                 created = peer != null;
                 selected = null;
             }
@@ -428,7 +428,7 @@ final class InterfaceControl implements UapiTarget {
 
         void remove() {
             if (peer != null) {
-                device.removePeer(peer.publicKey());
+                tunnel.removePeer(peer.publicKey());
             }
             peer = null;
             selected = null;

@@ -9,16 +9,16 @@ import warren.linux.tun.Tun;
 import warren.linux.tun.TunQueue;
 
 /// One queue of the interface and one socket of the port, for one transmit loop and one receive
-/// loop. A device has one lane or, see [Queues], several.
+/// loop. A tunnel has one lane or, see [Queues], several.
 ///
 /// The kernel keeps the packets of a flow in one queue and the datagrams of a sender at one socket,
 /// so each lane keeps their order, and no lane waits for another. Immutable.
 ///
 /// @param number from 0; packets are sealed in the session's lane of this number
 /// @param queue of packets from the host, and to it
-/// @param socket of the device's port
-/// @param wakeTransmit signalled when the device stops
-/// @param wakeReceive signalled when the socket changed and when the device stops
+/// @param socket of the tunnel's port
+/// @param wakeTransmit signalled when the tunnel stops
+/// @param wakeReceive signalled when the socket changed and when the tunnel stops
 record Lane(
         int number, TunQueue queue, LaneSocket socket, EventFd wakeTransmit, EventFd wakeReceive)
         implements AutoCloseable {
@@ -40,7 +40,7 @@ record Lane(
         return List.copyOf(lanes);
     }
 
-    /// Wakes both loops, so that they see that the device is stopping.
+    /// Wakes both loops, so that they see that the tunnel is stopping.
     void wake() {
         wakeTransmit.signal();
         wakeReceive.signal();

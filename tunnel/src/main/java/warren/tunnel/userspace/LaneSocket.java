@@ -11,7 +11,7 @@ import warren.linux.udp.SendBatch;
 import warren.linux.udp.UdpPort;
 import warren.linux.udp.UdpSocket;
 
-/// One lane's socket of the device's UDP port. It is opened, closed and replaced while loops use
+/// One lane's socket of the tunnel's UDP port. It is opened, closed and replaced while loops use
 /// it. Loops hold the read lock for the length of one system call. So a socket is closed only when
 /// no loop uses it, and no loop uses a descriptor number that now belongs to another file.
 /// Thread-safe; taking the lock allocates nothing.

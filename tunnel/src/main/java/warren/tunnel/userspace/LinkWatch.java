@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import warren.linux.route.NetworkEvent;
 import warren.linux.route.NetworkMonitor;
 
-/// Monitors rtnetlink for changes of the interface, so that the device follows `ip link set up` at
+/// Monitors rtnetlink for changes of the interface, so that the tunnel follows `ip link set up` at
 /// once, and of routes, rules and addresses, which may invalidate learnt addresses. If that fails,
 /// the timer's check every second is the fallback. One thread.
 final class LinkWatch implements AutoCloseable {

@@ -6,7 +6,7 @@ import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
 import warren.linux.udp.UdpPort;
 
-/// The device's UDP port: one socket for each lane, all with the same port number. Changed by one
+/// The tunnel's UDP port: one socket for each lane, all with the same port number. Changed by one
 /// thread at a time.
 ///
 /// Large socket buffers, firewall marks and ports below 1024 need privileges. A process that gives

@@ -10,7 +10,7 @@ import warren.linux.errno.ErrnoException;
 import warren.linux.tun.Tun;
 import warren.linux.udp.UdpPort;
 
-/// The segmentation and coalescing offloads that the device uses. Immutable.
+/// The segmentation and coalescing offloads that the tunnel uses. Immutable.
 ///
 /// @param tso the TUN device delivers unsegmented TCP packets
 /// @param uso the TUN device delivers and accepts batches of datagrams; only together with `tso`
@@ -65,7 +65,7 @@ public record Offloads(boolean tso, boolean uso, boolean gso, boolean gro, boole
         try (UdpPort probe = UdpPort.open(0)) {
             canSegment = probe.canSegment();
             canJoin = probe.receiveOffload();
-        } catch (ErrnoException _) { // no socket can be opened: the device reports that later
+        } catch (ErrnoException _) { // no socket can be opened: the tunnel reports that later
         }
         return new Offloads(
                 tcp, both, gso && canSegment, gro && canJoin, coalesce && tun.hasHeader());

@@ -26,10 +26,10 @@ final class PeerRuns {
 
     /// Routes the packets and groups them by peer, changing the order of `offset` and `length` if
     /// necessary. May drop packets without a peer from the batch.
-    void gather(WireguardInterface device, PacketBatch batch) {
+    void gather(WireguardInterface tunnel, PacketBatch batch) {
         int changes = 0;
         for (int i = 0; i < batch.count; i++) {
-            peers[i] = device.route(batch, i);
+            peers[i] = tunnel.route(batch, i);
             if (i > 0 && peers[i] != peers[i - 1]) {
                 changes++;
             }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import warren.linux.errno.ErrnoException;
 import warren.linux.tun.Tun;
 
-/// Decides how many queues a device has, each with a thread for each direction. No state.
+/// Decides how many queues a tunnel has, each with a thread for each direction. No state.
 ///
 /// Half the processors encrypt. The other half is for the host: its network stack, its containers,
 /// and the opposite direction. With few processors, one thread for each direction with large

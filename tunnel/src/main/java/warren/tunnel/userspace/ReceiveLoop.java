@@ -18,7 +18,7 @@ import warren.wireguard.PacketBatch;
 import warren.wireguard.WireguardInterface;
 
 /// Receives datagrams, opens them, coalesces their packets if possible, and writes those to the TUN
-/// device; answers handshakes. Drains without blocking, then waits in `poll`. One platform thread
+/// tunnel; answers handshakes. Drains without blocking, then waits in `poll`. One platform thread
 /// per lane; allocates nothing in the steady state.
 final class ReceiveLoop {
     /// At more handshake messages per second, senders must prove their address. One message costs
@@ -32,7 +32,7 @@ final class ReceiveLoop {
     /// once.
     private static final int SMALL_BYTES = 2048;
 
-    private final WireguardInterface device;
+    private final WireguardInterface tunnel;
     private final LaneSocket socket;
     private final TunLink link;
     private final Shutdown shutdown;
@@ -56,7 +56,7 @@ final class ReceiveLoop {
     /// @param arena lives as long as the loop
     /// @param lane the loop's own
     ReceiveLoop(Arena arena, TunnelParts parts, Lane lane) {
-        this.device = parts.device();
+        this.tunnel = parts.tunnel();
         this.socket = lane.socket();
         this.link = parts.link();
         this.shutdown = parts.shutdown();
@@ -154,7 +154,7 @@ final class ReceiveLoop {
     private void take(int i, Endpoint source, long nowNanos) throws ErrnoException {
         MessageKind kind = MessageKind.of(batch.memory, batch.offset[i], batch.length[i]);
         if (kind == MessageKind.TRANSPORT) {
-            Keypair keypair = device.keypair(batch, i);
+            Keypair keypair = tunnel.keypair(batch, i);
             if (keypair != runKeypair || !source.equals(runSource)) {
                 endRun(i, nowNanos);
                 runStart = i;
@@ -166,7 +166,7 @@ final class ReceiveLoop {
         endRun(i, nowNanos);
         boolean handshake = kind == MessageKind.INITIATION || kind == MessageKind.RESPONSE;
         boolean underLoad = handshake ? load.onHandshake(nowNanos) : load.underLoad(nowNanos);
-        device.receiveHandshake(batch, i, source, nowNanos, underLoad, outbox);
+        tunnel.receiveHandshake(batch, i, source, nowNanos, underLoad, outbox);
     }
 
     /// Opens the datagrams of the run, which ends before `to`; their packets wait for delivery.

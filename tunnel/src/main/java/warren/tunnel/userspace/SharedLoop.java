@@ -19,7 +19,7 @@ record SharedLoop(TransmitLoop transmit, ReceiveLoop receive, Shutdown shutdown,
         }
     }
 
-    /// Serves the device and the open sockets until they change.
+    /// Serves the tunnel and the open sockets until they change.
     private void serve(Arena arena) throws ErrnoException {
         lane.wakeReceive().clear();
         Poll poll = new Poll(arena, 4);

@@ -3,7 +3,7 @@ package warren.tunnel.userspace;
 
 import java.util.concurrent.CompletableFuture;
 
-/// Why a device stops. The first reason given counts. The thread that runs the device waits for it
+/// Why a tunnel stops. The first reason given counts. The thread that runs the tunnel waits for it
 /// and then tears everything down. Thread-safe.
 public final class Shutdown {
     public enum Reason {

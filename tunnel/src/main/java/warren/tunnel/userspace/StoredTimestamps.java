@@ -62,7 +62,7 @@ final class StoredTimestamps implements TimestampSource {
         }
     }
 
-    /// Continues after the last timestamp of this key. Called when the device's key changes, with
+    /// Continues after the last timestamp of this key. Called when the tunnel's key changes, with
     /// null for no key.
     void use(@Nullable PublicKey key) {
         synchronized (lock) {

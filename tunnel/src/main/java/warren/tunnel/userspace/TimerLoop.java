@@ -5,13 +5,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/// Runs the device's timers: handshakes, retries, keepalives and expiry. Wakes at the next
+/// Runs the tunnel's timers: handshakes, retries, keepalives and expiry. Wakes at the next
 /// deadline, and every second for deadlines that the packet loops have set since, and for a change
 /// of the interface that the kernel did not report. One platform thread.
 record TimerLoop(InterfaceControl control, Shutdown shutdown, LongSupplier nanoClock) {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Runs until the device stops; the thread that stops it unparks this one.
+    /// Runs until the tunnel stops; the thread that stops it unparks this one.
     void run() {
         long nextTick = nanoClock.getAsLong();
         while (!shutdown.isDue()) {

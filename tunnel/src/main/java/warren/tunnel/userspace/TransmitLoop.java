@@ -23,7 +23,7 @@ import warren.wireguard.WireguardInterface;
 /// allocates nothing in the steady state.
 final class TransmitLoop {
     private final TunQueue queue;
-    private final WireguardInterface device;
+    private final WireguardInterface tunnel;
     private final InterfaceControl control;
     private final TunLink link;
     private final Shutdown shutdown;
@@ -36,7 +36,7 @@ final class TransmitLoop {
     private final PeerRuns runs = new PeerRuns(BatchSize.SEND_PACKETS);
     private final MemorySegment incoming;
 
-    /// The read offset: 0 if the device supplies a [VnetHeader], else just after an empty one.
+    /// The read offset: 0 if the tunnel supplies a [VnetHeader], else just after an empty one.
     private final int readAt;
 
     private final Outbox outbox;
@@ -46,7 +46,7 @@ final class TransmitLoop {
     /// @param lane the loop's own
     TransmitLoop(Arena arena, TunnelParts parts, Lane lane) {
         this.queue = lane.queue();
-        this.device = parts.device();
+        this.tunnel = parts.tunnel();
         this.control = parts.control();
         this.link = parts.link();
         this.shutdown = parts.shutdown();
@@ -113,7 +113,7 @@ final class TransmitLoop {
     /// @return the first packet kept
     private int seal(boolean more, long nowNanos) {
         PacketBatch batch = layout.batch;
-        runs.gather(device, batch);
+        runs.gather(tunnel, batch);
         int from = 0;
         int end = 0;
         while (end < batch.count) {

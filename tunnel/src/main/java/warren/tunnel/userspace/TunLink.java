@@ -5,7 +5,7 @@ import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
 import warren.linux.tun.Tun;
 
-/// The state of the device's interface: whether it is up, and its MTU. One thread at a time
+/// The state of the tunnel's interface: whether it is up, and its MTU. One thread at a time
 /// refreshes it; all threads read the MTU.
 ///
 /// An interface that was moved into another network namespace cannot be queried from here. It then

@@ -4,7 +4,7 @@ package warren.tunnel.userspace;
 import java.nio.file.Path;
 import warren.wireguard.Aead;
 
-/// How to run a device. Immutable.
+/// How to run a tunnel. Immutable.
 ///
 /// @param name of the interface
 /// @param aead encrypts transport data

@@ -6,7 +6,7 @@ import warren.wireguard.WireguardInterface;
 
 /// The objects that all packet loops share. Immutable; each part documents its own threading.
 record TunnelParts(
-        WireguardInterface device,
+        WireguardInterface tunnel,
         InterfaceControl control,
         TunLink link,
         SendErrors sendErrors,

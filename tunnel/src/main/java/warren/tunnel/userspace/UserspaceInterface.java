@@ -51,10 +51,10 @@ public final class UserspaceInterface implements AutoCloseable {
     /// The options in effect, for the log.
     private final String summary;
 
-    /// Null until everything else is ready; set before any other thread sees the device.
+    /// Null until everything else is ready; set before any other thread sees the tunnel.
     private @Nullable UapiServer server;
 
-    /// Runs a device on an interface that `source` creates. The socket appears last: from then on,
+    /// Runs a tunnel on an interface that `source` creates. The socket appears last: from then on,
     /// a client may do anything with the interface, even move it to another network namespace.
     ///
     /// @throws IOException if the interface or its socket cannot be created; nothing is left behind
@@ -64,24 +64,24 @@ public final class UserspaceInterface implements AutoCloseable {
     }
 
     /// @param dropRoot if not null, runs when a request has first set the port, and before the
-    ///     device receives anything. The port and the firewall mark cannot change afterwards
+    ///     tunnel receives anything. The port and the firewall mark cannot change afterwards
     public static UserspaceInterface start(
             TunnelOptions options, TunSource source, @Nullable Runnable dropRoot)
             throws IOException {
         UapiSocket.refuseRunning(options.socketDirectory(), options.name());
         Tun tun = source.open();
-        UserspaceInterface device;
+        UserspaceInterface tunnel;
         try {
-            device = new UserspaceInterface(options, tun, dropRoot);
+            tunnel = new UserspaceInterface(options, tun, dropRoot);
         } catch (IOException e) {
             tun.close();
             throw e;
         }
         try {
-            device.answer(options);
-            return device;
+            tunnel.answer(options);
+            return tunnel;
         } catch (IOException e) {
-            device.close();
+            tunnel.close();
             throw e;
         }
     }
@@ -102,7 +102,7 @@ public final class UserspaceInterface implements AutoCloseable {
         SecureRandom random = new SecureRandom();
         StoredTimestamps timestamps =
                 new StoredTimestamps(InstantSource.system(), options.stateDirectory());
-        WireguardInterface device =
+        WireguardInterface tunnel =
                 new WireguardInterface(
                         options.aead(),
                         lanes.size(),
@@ -111,15 +111,15 @@ public final class UserspaceInterface implements AutoCloseable {
                         InstantSource.system());
         int index = link.index();
         this.inner = TunnelRoutes.open(index);
-        device.avoid(inner);
+        tunnel.avoid(inner);
         Sender sender = new Sender(arena, sockets.getFirst(), sendErrors, offloads.gso());
         ListenPort port = new ListenPort(sockets);
         this.control =
                 new InterfaceControl(
-                        device, timestamps, link, port, inner, sender, System::nanoTime, dropRoot);
+                        tunnel, timestamps, link, port, inner, sender, System::nanoTime, dropRoot);
         TunnelParts parts =
                 new TunnelParts(
-                        device, control, link, sendErrors, shutdown, offloads, System::nanoTime);
+                        tunnel, control, link, sendErrors, shutdown, offloads, System::nanoTime);
         List<PacketLoops> packetLoops =
                 lanes.stream().map(lane -> new PacketLoops(arena, parts, lane)).toList();
         this.watch = LinkWatch.open(control, index);
@@ -160,7 +160,7 @@ public final class UserspaceInterface implements AutoCloseable {
                 socket.path());
     }
 
-    /// Asks the device to stop; returns at once.
+    /// Asks the tunnel to stop; returns at once.
     public void stop() {
         shutdown.because(Shutdown.Reason.STOPPED);
     }
@@ -169,12 +169,12 @@ public final class UserspaceInterface implements AutoCloseable {
         return !shutdown.isDue();
     }
 
-    /// Waits until the device has a reason to stop.
+    /// Waits until the tunnel has a reason to stop.
     public Shutdown.Reason await() {
         return shutdown.await();
     }
 
-    /// Tears everything down: UAPI first, so that no request changes a device that is going down,
+    /// Tears everything down: UAPI first, so that no request changes a tunnel that is going down,
     /// then loops, sockets and the interface. Returns when nothing is left.
     @Override
     public void close() throws IOException {
@@ -274,7 +274,7 @@ public final class UserspaceInterface implements AutoCloseable {
         }
     }
 
-    /// The work of one thread of the device, until the device stops.
+    /// The work of one thread of the tunnel, until the tunnel stops.
     @FunctionalInterface
     private interface Loop {
         void run() throws ErrnoException;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 ///
 /// @param stateDirectory keys, records and allocations; survives reboots
 /// @param runDirectory the agent's own socket and lock
-/// @param tunnelDirectory where the userspace device has its UAPI socket
+/// @param tunnelDirectory where the userspace tunnel has its UAPI socket
 /// @param options the settings whose values come from options
 public record AgentConfig(
         Path stateDirectory,

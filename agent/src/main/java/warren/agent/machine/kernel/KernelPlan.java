@@ -152,12 +152,12 @@ public final class KernelPlan {
     }
 
     private void formerPeers() {
-        Link device = VxlanInterface.find(actual);
-        if (device == null) {
+        Link vxlan = VxlanInterface.find(actual);
+        if (vxlan == null) {
             return;
         }
-        if (desired.links().stream().noneMatch(desired -> desired.link() == device.index())) {
-            changes.add(new Change.DeleteLink(device.index()));
+        if (desired.links().stream().noneMatch(desired -> desired.link() == vxlan.index())) {
+            changes.add(new Change.DeleteLink(vxlan.index()));
             return;
         }
         Set<IpAddress> wanted =

@@ -74,21 +74,21 @@ public record NetlinkKernel(Rtnetlink rtnetlink) implements Kernel {
         }
         List<Link> links = rtnetlink.links();
         Snapshot without = new Snapshot(links, rtnetlink.addresses(), routes, rules, List.of());
-        Link device = VxlanInterface.find(without);
-        return device == null
+        Link vxlan = VxlanInterface.find(without);
+        return vxlan == null
                 ? without
-                : new Snapshot(links, without.addresses(), routes, rules, peers(device.index()));
+                : new Snapshot(links, without.addresses(), routes, rules, peers(vxlan.index()));
     }
 
-    private List<VxlanPeer> peers(int device) throws IOException {
+    private List<VxlanPeer> peers(int vxlan) throws IOException {
         Map<MacAddress, IpAddress> remotes = new HashMap<>();
-        rtnetlink.fdb(device).forEach(each -> remotes.put(each.linkAddress(), each.remote()));
+        rtnetlink.fdb(vxlan).forEach(each -> remotes.put(each.linkAddress(), each.remote()));
         List<VxlanPeer> peers = new ArrayList<>();
         for (Neighbour each : rtnetlink.neighbours()) {
             MacAddress mac = each.linkAddress();
             IpAddress remote = mac == null ? null : remotes.get(mac);
-            if (each.link() == device && mac != null && remote != null) {
-                peers.add(new VxlanPeer(device, each.address(), mac, remote));
+            if (each.link() == vxlan && mac != null && remote != null) {
+                peers.add(new VxlanPeer(vxlan, each.address(), mac, remote));
             }
         }
         return peers;

@@ -10,7 +10,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.port.FixedPorts;
 
-/// The device that sends containers' packets unencrypted to peers on trusted subnets. Its VNI and
+/// The link that sends containers' packets unencrypted to peers on trusted subnets. Its VNI and
 /// MAC addresses are computed from node addresses, so nodes need not exchange them.
 public final class VxlanInterface {
     /// Starts like the names of containers' links, so that the rules of `HostFirewall` cover it.
@@ -20,7 +20,7 @@ public final class VxlanInterface {
 
     private VxlanInterface() {}
 
-    /// Creates the device if it is missing or belonged to an earlier node.
+    /// Creates the link if it is missing or belonged to an earlier node.
     ///
     /// @param nodes the prefix of all node addresses
     /// @param node this node's own

@@ -7,7 +7,7 @@ import warren.net.IpAddress;
 /// A node that is reached through the [VxlanInterface]: a neighbour entry and its FDB entry.
 /// Immutable.
 ///
-/// @param link index of the device
+/// @param link index of the VXLAN link
 /// @param gateway of the routes to it; link-local
 /// @param remote on the underlay
 public record VxlanPeer(int link, IpAddress gateway, MacAddress linkAddress, IpAddress remote) {

@@ -14,9 +14,9 @@ import warren.paths.NewSession;
 /// The desired state of one peer. Immutable, except for the preshared key, which its owner wipes.
 ///
 /// @param allowedIps all its source and destination addresses, sorted
-/// @param endpoint null to keep the one that the device has
+/// @param endpoint null to keep the one that the tunnel has
 /// @param newSession when a change of the endpoint starts a new session
-/// @param hadSession whether the peer may still use a session that the device has lost. It would
+/// @param hadSession whether the peer may still use a session that the tunnel has lost. It would
 ///     notice only after 15 s, so a handshake must start as soon as the peer is added
 /// @param persistentKeepalive seconds; 0 for off
 public record DesiredPeer(

@@ -10,11 +10,11 @@ import warren.net.InterfaceState;
 import warren.net.PeerConfig;
 import warren.net.PeerState;
 
-/// Gives a new WireGuard device the key, port and peers of the one that it replaces. Sessions
+/// Gives a new WireGuard tunnel the key, port and peers of the one that it replaces. Sessions
 /// cannot be copied, so it starts a handshake with each peer that had one.
 final class InterfaceTransfer {
 
-    /// How long the new device tries to bind the port, which the old process holds until it exits.
+    /// How long the new tunnel tries to bind the port, which the old process holds until it exits.
     private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long RETRY_MILLIS = 20;

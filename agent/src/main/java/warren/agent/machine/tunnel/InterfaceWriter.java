@@ -26,7 +26,7 @@ import warren.net.PrivateKey;
 import warren.net.PublicKey;
 import warren.tunnel.uapi.UapiException;
 
-/// Applies the difference between the desired and the actual configuration to the device. Confined
+/// Applies the difference between the desired and the actual configuration to the tunnel. Confined
 /// to the reconcile loop.
 public record InterfaceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
     private static final Logger LOG = System.getLogger(InterfaceWriter.class.getName());
@@ -47,7 +47,7 @@ public record InterfaceWriter(Tunnel tunnel, int listenPort, KeyOwners owners) {
             Map<NodeId, PeerState> byNode,
             Set<PublicKey> recreate)
             throws IOException {
-        // Always set the port: a device reports a failed bind only when the port is set.
+        // Always set the port: a tunnel reports a failed bind only when the port is set.
         InterfaceConfig change = InterfaceConfig.unchanged().withListenPort(listenPort);
         if (!Objects.equals(privateKey, state.privateKey())) {
             change = change.withPrivateKey(privateKey);

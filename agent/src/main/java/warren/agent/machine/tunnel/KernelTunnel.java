@@ -14,11 +14,11 @@ import warren.linux.wireguard.Wireguard;
 import warren.net.InterfaceConfig;
 import warren.net.InterfaceState;
 
-/// A kernel WireGuard device. It exists as long as its interface, whether or not an agent runs.
+/// A kernel WireGuard tunnel. It exists as long as its interface, whether or not an agent runs.
 public final class KernelTunnel implements Tunnel {
     private static final Logger LOG = System.getLogger(KernelTunnel.class.getName());
 
-    /// The device's kind, as `ip link` shows it.
+    /// The tunnel's kind, as `ip link` shows it.
     private static final String KIND = "wireguard";
 
     /// For [#checkSupport()]. A leftover one carries Warren's alias, so the first pass removes it.
@@ -41,7 +41,7 @@ public final class KernelTunnel implements Tunnel {
         return new KernelTunnel(interfaceName, Rtnetlink.open(), null);
     }
 
-    /// Creates and deletes a trial device, unless Warren already has one.
+    /// Creates and deletes a trial tunnel, unless Warren already has one.
     ///
     /// @throws IOException if this kernel cannot create one
     public void checkSupport() throws IOException {
@@ -83,12 +83,12 @@ public final class KernelTunnel implements Tunnel {
     /// Creates the interface up, so that a port conflict is reported at once.
     @Override
     public Found ensure() throws IOException {
-        if (device() != null) {
+        if (ownLink() != null) {
             return Found.RUNNING;
         }
         Link other = rtnetlink.link(interfaceName);
         if (other != null
-                && Snapshot.isOurs(other)) { // a userspace device, which exits with its link
+                && Snapshot.isOurs(other)) { // a userspace tunnel, which exits with its link
             rtnetlink.linkDelete(other.index());
         }
         rtnetlink.linkAdd(new NewLink.Wireguard(interfaceName, NodeNetwork.marked().withUp(true)));
@@ -97,25 +97,25 @@ public final class KernelTunnel implements Tunnel {
     }
 
     /// The interface, or null if there is none of this kind.
-    private @Nullable Link device() throws IOException {
+    private @Nullable Link ownLink() throws IOException {
         Link link = rtnetlink.link(interfaceName);
         return link != null && KIND.equals(link.kind()) ? link : null;
     }
 
     @Override
     public InterfaceState state() throws IOException {
-        requireDevice();
+        requireLink();
         return wireguard().get(interfaceName);
     }
 
     @Override
     public void apply(InterfaceConfig change) throws IOException {
-        requireDevice();
+        requireLink();
         wireguard().set(interfaceName, change);
     }
 
-    private void requireDevice() throws IOException {
-        if (device() == null) {
+    private void requireLink() throws IOException {
+        if (ownLink() == null) {
             throw new IOException("the kernel has no WireGuard interface " + interfaceName);
         }
     }
@@ -124,7 +124,7 @@ public final class KernelTunnel implements Tunnel {
     /// the kernel takes 15 s to delete the interface, and half a second this way.
     @Override
     public void remove() throws IOException {
-        Link link = device();
+        Link link = ownLink();
         if (link != null && Snapshot.isOurs(link)) {
             wireguard().set(interfaceName, InterfaceConfig.unchanged().replacingPeers());
             rtnetlink.linkDelete(link.index());

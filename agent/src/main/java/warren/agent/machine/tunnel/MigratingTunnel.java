@@ -21,10 +21,10 @@ public final class MigratingTunnel implements Tunnel {
     private final Tunnel chosen;
     private final Tunnel former;
 
-    /// Whether the former kind is known to have no device.
+    /// Whether the former kind is known to have no tunnel.
     private boolean inspected;
 
-    /// The former device's state, until the new device has it.
+    /// The former tunnel's state, until the new tunnel has it.
     private @Nullable InterfaceState savedState;
 
     /// @param chosen the tunnel from now on
@@ -95,7 +95,7 @@ public final class MigratingTunnel implements Tunnel {
         InterfaceState state;
         try {
             state = former.state();
-        } catch (IOException _) { // there is no such device, as nearly always
+        } catch (IOException _) { // there is no such tunnel, as nearly always
             return;
         }
         former.remove();

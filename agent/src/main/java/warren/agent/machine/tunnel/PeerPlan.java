@@ -15,14 +15,14 @@ import warren.net.PeerConfig;
 import warren.net.PeerState;
 import warren.net.PublicKey;
 
-/// Computes the changes that give a device the desired peers. Pure.
+/// Computes the changes that give a tunnel the desired peers. Pure.
 public final class PeerPlan {
     /// Seconds. Setting a keepalive starts a handshake at once; the next changes remove it.
     static final int WAKING_KEEPALIVE = 25;
 
     private PeerPlan() {}
 
-    /// @param byNode each node's peer in the device, which may still have its previous key
+    /// @param byNode each node's peer in the tunnel, which may still have its previous key
     /// @param holdsEndpoints see [Tunnel#holdsEndpoints]
     public static List<PeerConfig> changes(
             List<DesiredPeer> desired,

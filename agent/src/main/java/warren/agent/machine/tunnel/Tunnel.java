@@ -9,9 +9,9 @@ import warren.net.InterfaceState;
 import warren.net.KeyChange;
 import warren.tunnel.uapi.TunnelCounters;
 
-/// A WireGuard device that outlives the agent. Confined to the reconcile loop.
+/// A WireGuard tunnel that outlives the agent. Confined to the reconcile loop.
 ///
-/// | call     | no device    | device exists                       |
+/// | call     | no tunnel    | tunnel exists                       |
 /// |----------|--------------|-------------------------------------|
 /// | `ensure` | creates one  | keeps it, unless outdated           |
 /// | `state`  | fails        | returns its configuration and peers |
@@ -35,17 +35,17 @@ public interface Tunnel {
     /// Uses another interface name from the next [#ensure()] on.
     void use(String interfaceName);
 
-    /// Whether [#ensure()] has started a device that is not ready yet. Called on any thread.
+    /// Whether [#ensure()] has started a tunnel that is not ready yet. Called on any thread.
     default boolean isStarting() {
         return false;
     }
 
-    /// Whether an outdated device is being replaced, so that [#ensure()] should be called soon.
+    /// Whether an outdated tunnel is being replaced, so that [#ensure()] should be called soon.
     default boolean isReplacing() {
         return false;
     }
 
-    /// Why the device still runs an earlier build; null if it does not. Called on any thread.
+    /// Why the tunnel still runs an earlier build; null if it does not. Called on any thread.
     default @Nullable Diagnosis replacementProblem() {
         return null;
     }
@@ -56,10 +56,10 @@ public interface Tunnel {
         STARTED
     }
 
-    /// Starts the device unless it runs. Afterwards its interface exists and is marked as Warren's.
+    /// Starts the tunnel unless it runs. Afterwards its interface exists and is marked as Warren's.
     /// The caller must first check that no other program's interface has the name.
     ///
-    /// @throws IOException also if the device needs more time: call again
+    /// @throws IOException also if the tunnel needs more time: call again
     Found ensure() throws IOException;
 
     InterfaceState state() throws IOException;
@@ -69,14 +69,14 @@ public interface Tunnel {
 
     /// Changes keys and keeps the sessions.
     ///
-    /// @return false if the device cannot do that; [#apply] has to replace the keys then
+    /// @return false if the tunnel cannot do that; [#apply] has to replace the keys then
     default boolean rotate(KeyChange change) {
         return false;
     }
 
     void remove() throws IOException;
 
-    /// Null if the device does not report any. Called on any thread.
+    /// Null if the tunnel does not report any. Called on any thread.
     default @Nullable TunnelCounters counters() {
         return null;
     }

@@ -56,7 +56,7 @@ public record TunnelLink(Tunnel tunnel, Kernel kernel) {
     }
 
     /// Removes Warren's tunnel interfaces whose names are no longer in use, as after the
-    /// `interface` setting was changed. Deleting an interface stops its WireGuard device.
+    /// `interface` setting was changed. Deleting an interface stops its WireGuard tunnel.
     public void removeFormer(Snapshot snapshot) throws IOException {
         for (Link link : snapshot.links()) {
             boolean former =
@@ -78,7 +78,7 @@ public record TunnelLink(Tunnel tunnel, Kernel kernel) {
             state.destroy();
             return ours;
         } catch (IOException _) {
-            // No WireGuard device responds under this name, so the interface is not Warren's.
+            // No WireGuard tunnel responds under this name, so the interface is not Warren's.
             return false;
         }
     }

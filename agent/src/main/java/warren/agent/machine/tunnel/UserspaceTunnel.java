@@ -35,7 +35,7 @@ import warren.tunnel.uapi.UapiClient;
 import warren.tunnel.uapi.UapiException;
 import warren.wireguard.X25519;
 
-/// The device of `warren wireguard IFACE`: a separate process that is controlled through its UAPI
+/// The tunnel of `warren wireguard IFACE`: a separate process that is controlled through its UAPI
 /// socket, and started if nothing listens there. A process that is frozen or has another
 /// build is replaced, and so is one that must change its port after it has given up root.
 public final class UserspaceTunnel implements Tunnel {
@@ -62,7 +62,7 @@ public final class UserspaceTunnel implements Tunnel {
     private boolean portInUse;
 
     /// @param launcher the command that runs Warren, to which a subcommand is appended
-    /// @param socketDirectory where the device has its UAPI socket
+    /// @param socketDirectory where the tunnel has its UAPI socket
     /// @param errors the file for the process's error output
     public UserspaceTunnel(
             String interfaceName, List<String> launcher, Path socketDirectory, Path errors) {
