@@ -29,7 +29,7 @@ import warren.agent.machine.kernel.Conntrack;
 import warren.agent.machine.kernel.Kernel;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.machine.kernel.SocketTable;
-import warren.agent.machine.translation.AddressTranslator;
+import warren.agent.machine.firewall.AddressTranslator;
 import warren.agent.machine.tunnel.Tunnel;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;

@@ -22,7 +22,7 @@ import warren.agent.base.store.RuntimeBackup;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
-import warren.agent.machine.translation.AddressTranslator;
+import warren.agent.machine.firewall.AddressTranslator;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
 import warren.control.Diagnosis;

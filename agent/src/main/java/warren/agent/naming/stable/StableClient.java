@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.StableRules;
-import warren.agent.machine.translation.AddressTranslator;
+import warren.agent.machine.firewall.AddressTranslator;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.text.NameHash;
 import warren.linux.namespace.NamespaceId;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import warren.agent.machine.translation.AddressTranslator;
+import warren.agent.machine.firewall.AddressTranslator;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.machine.translation;
+package warren.agent.machine.firewall;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

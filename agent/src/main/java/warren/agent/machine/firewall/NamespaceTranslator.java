@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.machine.translation;
+package warren.agent.machine.firewall;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.SandboxPaths;
-import warren.agent.machine.firewall.StableRules;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.linux.conntrack.Connection;
 import warren.linux.conntrack.ConnectionTable;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.agent.machine.translation;
+package warren.agent.machine.firewall;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
-import warren.agent.machine.firewall.StableRules;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 
