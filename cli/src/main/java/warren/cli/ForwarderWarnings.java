@@ -21,8 +21,7 @@ import warren.control.Routes;
 import warren.control.Status;
 
 /// Warns when a command affects nodes that depend on an entry point or a relay. A warning never
-/// fails the
-/// command.
+/// fails the command.
 final class ForwarderWarnings {
 
     private ForwarderWarnings() {}

@@ -199,10 +199,13 @@ final class StatusTextTest {
         List<Diagnosis> problems = List.of(disk, log.on("b"));
         List<CheckLine> steps =
                 List.of(
-                        CheckLine.bad("a", "state", disk.line()),
-                        CheckLine.bad("b", "log", log.line()),
-                        CheckLine.good(
-                                "a", "tunnel", "the tunnel listens on its port and has two peers"));
+                        new CheckLine("a", "state", CheckLine.State.BAD, disk.line()),
+                        new CheckLine("b", "log", CheckLine.State.BAD, log.line()),
+                        new CheckLine(
+                                "a",
+                                "tunnel",
+                                CheckLine.State.GOOD,
+                                "the tunnel listens on its port and has two peers"));
         var found = new DoctorResult(false, disk.line(), steps, problems);
 
         assertEquals(

@@ -131,7 +131,9 @@ class WhyCommandsTest {
                 200,
                 new WhyResult(
                                 false,
-                                List.of(CheckLine.bad("b", "rule", denied.line())),
+                                List.of(
+                                        new CheckLine(
+                                                "b", "rule", CheckLine.State.BAD, denied.line())),
                                 "headline",
                                 List.of("note"),
                                 List.of(),

@@ -27,14 +27,6 @@ public record CheckLine(String node, String about, State state, String text) imp
         UNKNOWN
     }
 
-    public static CheckLine good(String node, String about, String text) {
-        return new CheckLine(node, about, State.GOOD, text);
-    }
-
-    public static CheckLine bad(String node, String about, String text) {
-        return new CheckLine(node, about, State.BAD, text);
-    }
-
     /// Truncates the list, since another node may send any number of steps.
     static <T> List<T> truncated(List<T> steps) {
         return steps.stream().limit(MAX_STEPS).toList();

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import warren.linux.Processes;
 import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
@@ -25,6 +26,17 @@ import warren.linux.errno.ErrnoException;
 /// -f IFACE` or `warren relay`. It reports on its standard output that it is ready, or why it
 /// failed. Thread-safe.
 public final class DetachedProcess {
+    /// By exit code, which is 128 plus the signal. A JVM that catches a fault exits with `abort`.
+    private static final Map<Integer, String> CRASH_SIGNALS =
+            Map.of(
+                    132, "SIGILL", 133, "SIGTRAP", 134, "SIGABRT", 135, "SIGBUS", 136, "SIGFPE",
+                    139, "SIGSEGV");
+
+    /// The lines of the JVM's banner that name the fault, the native frame and the report file.
+    /// They are only quoted; no decision depends on them.
+    private static final Pattern CRASH_DETAIL =
+            Pattern.compile("# +(SIG[A-Z]+|C +\\[.*|/.*|There is insufficient memory)");
+
     /// Set for the background process: it reports on its standard output.
     public static final String REPORT_VARIABLE = "WARREN_TUNNEL_REPORT";
 
@@ -92,7 +104,7 @@ public final class DetachedProcess {
             }
             // The JVM prints its fatal error banner on standard output.
             List<String> banner = lines.lines().toList();
-            report.complete(name + ": " + NativeCrash.describe(process.waitFor(), banner));
+            report.complete(name + ": " + describeExit(process.waitFor(), banner));
         } catch (IOException | UncheckedIOException e) {
             report.completeExceptionally(e);
         } catch (InterruptedException _) { // no other code can interrupt this thread
@@ -121,7 +133,8 @@ public final class DetachedProcess {
     /// Whether the process has crashed. Waits briefly, because a dying process closes its sockets
     /// before its exit code is available.
     boolean hasCrashed() throws InterruptedException {
-        return process.waitFor(1, TimeUnit.SECONDS) && NativeCrash.isCrash(process.exitValue());
+        return process.waitFor(1, TimeUnit.SECONDS)
+                && CRASH_SIGNALS.containsKey(process.exitValue());
     }
 
     public void kill() {
@@ -148,5 +161,23 @@ public final class DetachedProcess {
         command.addAll(own.subList(1, own.size() - argumentCount));
         command.addAll(List.of("-f", name));
         return command;
+    }
+
+    /// How a process exited, in one line.
+    ///
+    /// @param banner what the JVM printed about a fatal error, if anything
+    private static String describeExit(int exitCode, List<String> banner) {
+        List<String> details = new ArrayList<>();
+        for (String line : banner) {
+            var detail = CRASH_DETAIL.matcher(line);
+            if (detail.lookingAt()) {
+                details.add(detail.group(1).replaceFirst("^C +", "in "));
+            }
+        }
+        if (details.isEmpty() && !CRASH_SIGNALS.containsKey(exitCode)) {
+            return "its process exited with code " + exitCode;
+        }
+        return "its process crashed: "
+                + (details.isEmpty() ? CRASH_SIGNALS.get(exitCode) : String.join(", ", details));
     }
 }

@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import warren.agent.node.setup.MembershipRequests;
-
-import warren.agent.node.setup.NodeMaker;
-import warren.agent.node.setup.JoinCause;
-
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -36,6 +31,9 @@ import warren.agent.machine.tunnel.Tunnel;
 import warren.agent.membership.feature.Check;
 import warren.agent.membership.invitation.Redeemer;
 import warren.agent.membership.key.KeyRotation;
+import warren.agent.node.setup.JoinCause;
+import warren.agent.node.setup.MembershipRequests;
+import warren.agent.node.setup.NodeMaker;
 import warren.control.BuildInfo;
 import warren.control.Diagnosis;
 import warren.control.DoctorResult;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import warren.agent.node.setup.RepeatedJoin;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +19,7 @@ import warren.agent.membership.join.PendingPeerDialer;
 import warren.agent.membership.join.SecretFileExpiry;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.member.MemberListener;
+import warren.agent.node.setup.RepeatedJoin;
 import warren.agent.reconcile.RecordPublisher;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.JoinToken;

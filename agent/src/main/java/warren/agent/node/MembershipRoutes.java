@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import warren.agent.node.setup.RepeatedJoin;
-import warren.agent.node.setup.Credential;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +11,8 @@ import warren.agent.base.api.RouteTable;
 import warren.agent.base.store.NodeSettings;
 import warren.agent.membership.join.SecretFile;
 import warren.agent.membership.join.SecretFileExpiry;
+import warren.agent.node.setup.Credential;
+import warren.agent.node.setup.RepeatedJoin;
 import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.NodeId;
 import warren.cluster.secret.ClusterSecret;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import warren.agent.node.setup.RepeatedJoin;
-import warren.agent.node.setup.SameSettings;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -38,6 +35,8 @@ import warren.agent.membership.member.MemberListener;
 import warren.agent.membership.member.SecretRotator;
 import warren.agent.naming.access.AccessFeature;
 import warren.agent.naming.discovery.DiscoveryFeature;
+import warren.agent.node.setup.RepeatedJoin;
+import warren.agent.node.setup.SameSettings;
 import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.gateway.DeviceFeature;

@@ -45,7 +45,7 @@ public final class RecordPublisher {
         this.containers = containers;
         this.gossip = core.gossip();
         this.map = core.map();
-        containers.limitClaims(claims -> recordExcess(claims, map.get().local().trusted()));
+        containers.limitClaims(claims -> recordExcess(claims, map.get().local().vxlan().trusted()));
     }
 
     void publish(HostNetwork underlay) {
@@ -59,7 +59,7 @@ public final class RecordPublisher {
         gossip.publish(
                 content -> {
                     NodeContent next =
-                            content.withClaims(claims).withTrusted(now.local().trusted());
+                            content.withClaims(claims).withTrusted(now.local().vxlan().trusted());
                     if (!now.paths().equals(PathSnapshot.NONE)) { // or path discovery has not begun
                         next = next.withRelays(now.paths().relays());
                     }

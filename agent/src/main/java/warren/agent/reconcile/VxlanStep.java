@@ -102,7 +102,7 @@ public final class VxlanStep {
         for (Member peer : now.peers()) {
             IpAddress address = now.vxlanSender(peer.record());
             if (address != null) {
-                IpPrefix subnet = SharedSubnets.around(address, now.local().trusted());
+                IpPrefix subnet = SharedSubnets.around(address, now.local().vxlan().trusted());
                 senders.add(new NftRuleset.VxlanSender(address, subnet, now.blocks(peer.record())));
             }
         }
@@ -141,7 +141,7 @@ public final class VxlanStep {
         }
         if (failure != null) {
             found.add(failure);
-            map.update(local -> local.withVxlan(List.of(), local.inheritedVxlan()));
+            map.update(local -> local.withVxlan(List.of(), local.vxlan().inherited()));
             near = List.of();
         }
         boolean before = ready;

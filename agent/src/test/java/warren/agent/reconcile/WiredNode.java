@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -70,6 +68,7 @@ import warren.linux.route.LinkSettings;
 import warren.linux.route.MacAddress;
 import warren.linux.route.NewLink;
 import warren.linux.route.Rtnetlink;
+import warren.linux.testing.Namespaces;
 import warren.linux.tun.Tun;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;

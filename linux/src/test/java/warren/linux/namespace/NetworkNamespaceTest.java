@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.namespace;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -23,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.linux.namespace.NamespaceException.Reason;
 import warren.linux.testing.LeakCheck;
+import warren.linux.testing.Namespaces;
 
 @Tag("root")
 @ExtendWith(LeakCheck.class)

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.namespace;
 
-import warren.linux.testing.Namespaces;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import warren.linux.testing.Namespaces;
 
 /// A network namespace for one test, without a path, with its loopback up. `close` removes it, or
 /// at the latest the JVM's exit.

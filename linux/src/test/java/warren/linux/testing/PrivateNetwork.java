@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.testing;
 
-import warren.linux.libc.NamespaceCalls;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import warren.linux.libc.NamespaceCalls;
 
 /// A network namespace without a name. One platform thread runs in it. When that thread exits (and
 /// the last socket is closed), the kernel removes the namespace with all its interfaces. So a test

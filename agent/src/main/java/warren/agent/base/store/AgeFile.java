@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.base.store;
 
-import warren.control.Durations;
-
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
@@ -12,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NodeId;
+import warren.control.Durations;
 
 /// Keeps the age of something across restarts, as `LABEL AGE SAVED_AT NODE_ID` in seconds. The wall
 /// clock only measures the time since the last write. Not thread-safe.

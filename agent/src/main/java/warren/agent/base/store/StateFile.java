@@ -18,10 +18,8 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.control.MalformedJsonException;
 
 /// One file of a [StateDirectory], with its format. A missing file has the value `empty`, and
-/// saving
-/// that value deletes the file. The owner chooses what damage means by how it loads the file.
-/// Values
-/// must be immutable. Not thread-safe.
+/// saving that value deletes the file. The owner chooses what damage means by how it loads the
+/// file. Values must be immutable. Not thread-safe.
 public final class StateFile<T> {
     private static final Logger LOG = System.getLogger(StateFile.class.getName());
 
@@ -106,8 +104,7 @@ public final class StateFile<T> {
     }
 
     /// Like [#save], for an owner that tries again later. Only the first failure is a warning,
-    /// because
-    /// `status` reports a directory that cannot be written.
+    /// because `status` reports a directory that cannot be written.
     ///
     /// @return whether the file has the value
     @CanIgnoreReturnValue

@@ -16,6 +16,7 @@ import warren.agent.membership.websocket.EntryFailure;
 import warren.cluster.node.NodeId;
 import warren.control.Diagnosis;
 import warren.control.PeerCount;
+import warren.control.text.NameList;
 
 /// This node's health at one moment. Pure.
 ///
@@ -30,6 +31,8 @@ public record HealthReport(
         List<Diagnosis> remote,
         Map<NodeId, Diagnosis> causes,
         List<Diagnosis> tolerated) {
+    private static final int NAMED_PEERS = 4;
+
     /// @param relayed the names of the peers that answer through a relay
     /// @param clones finds a clone at either end of the path to a peer. The checks report it too
     /// @param mayHaveExpired whether this node is ephemeral, and has been out of contact for so
@@ -54,7 +57,7 @@ public record HealthReport(
         int connected =
                 count.connected() + (int) tested.stream().filter(PeerEvidence::isConnected).count();
         boolean excluded = ProblemCode.EVICTED.isIn(own) || ProblemCode.SECRET_OUTDATED.isIn(own);
-        List<Diagnosis> drops = TunnelDrops.among(own);
+        List<Diagnosis> drops = tunnelDrops(own);
         List<Diagnosis> tolerated =
                 Collections.disjoint(drops, causes.values()) ? drops : List.of();
         List<Diagnosis> remote =
@@ -92,9 +95,9 @@ public record HealthReport(
             if (!tolerated.contains(finding)) {
                 findings.add(finding);
             } else if (relayed.isEmpty()) {
-                healthy = TunnelDrops.harmless(finding);
+                healthy = finding.cause() + "; they may be unrelated traffic";
             } else {
-                findings.add(TunnelDrops.relaying(finding, relayed));
+                findings.add(forcesRelay(finding, relayed));
             }
         }
         return new CheckResult(check.about(), healthy, findings);
@@ -161,8 +164,8 @@ public record HealthReport(
     public List<Diagnosis> reasonsForRelay(PeerEvidence peer, String ownName) {
         return Stream.concat(
                         findings().stream().filter(ProblemCode.FIREWALL_FORCES_RELAY::matches),
-                        TunnelDrops.among(peer.remoteFindings()).stream()
-                                .map(drops -> TunnelDrops.relaying(drops, List.of(ownName))))
+                        tunnelDrops(peer.remoteFindings()).stream()
+                                .map(drops -> forcesRelay(drops, List.of(ownName))))
                 .toList();
     }
 
@@ -184,5 +187,22 @@ public record HealthReport(
                 .fix(
                         "list the peers, and test a silent peer with `warren why NODE`",
                         "warren peers");
+    }
+
+    /// @param relayed the names of the peers that the dropping node reaches only through a relay
+    public static Diagnosis forcesRelay(Diagnosis drops, List<String> relayed) {
+        String names = NameList.of(relayed, NAMED_PEERS);
+        return new Diagnosis(
+                ProblemCode.FIREWALL_FORCES_RELAY.label(),
+                "traffic with " + names + " needs a relay",
+                Stream.concat(Stream.of(drops.summary()), drops.evidence().stream()).toList(),
+                drops.remedies(),
+                drops.node());
+    }
+
+    /// The counters do not tell whose packets were dropped, and a firewall may rightly drop packets
+    /// from hosts outside the cluster.
+    private static List<Diagnosis> tunnelDrops(List<Diagnosis> findings) {
+        return findings.stream().filter(ProblemCode.FIREWALL_DROPS_TUNNEL::matches).toList();
     }
 }

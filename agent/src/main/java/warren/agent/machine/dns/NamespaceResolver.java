@@ -31,7 +31,7 @@ final class NamespaceResolver implements Closeable {
 
     private final @Nullable DockerUpstream docker;
     private final DnsListener listener;
-    private volatile ContainerSockets sockets;
+    private volatile Sockets.InContainer sockets;
     private volatile List<IpAddress> addresses;
     private @Nullable ContainerDnsRules installed;
     private long verifiedNanos;
@@ -55,9 +55,10 @@ final class NamespaceResolver implements Closeable {
         }
     }
 
-    private static ContainerSockets forwardingSockets(List<Container> attachments, NamespaceId id) {
+    private static Sockets.InContainer forwardingSockets(
+            List<Container> attachments, NamespaceId id) {
         Path path = attachments.getFirst().namespacePath();
-        return new ContainerSockets(path, id, ContainerDnsRules.FORWARDER);
+        return new Sockets.InContainer(path, id, ContainerDnsRules.FORWARDER);
     }
 
     /// Docker does this too, but possibly later.
@@ -110,7 +111,7 @@ final class NamespaceResolver implements Closeable {
     byte[] query(DnsQuery query) throws IOException {
         IpAddress server = docker == null ? NodeNetwork.GATEWAY_IPV4 : ContainerDnsRules.RESOLVER;
         return DnsExchange.run(
-                new ContainerSockets(sockets.path(), sockets.id(), null),
+                new Sockets.InContainer(sockets.path(), sockets.id(), null),
                 new InetSocketAddress(server.toInetAddress(), ContainerDnsRules.DNS_PORT),
                 query,
                 query.id(),

@@ -244,7 +244,7 @@ public record NftRuleset(
         if (!before.equals(loaded) || !allKept || loaded.containers.isEmpty()) {
             return null;
         }
-        NftScript script = new NftScript(Map.of());
+        NftScript script = new NftScript(Map.of(), HostFilters.BOTH);
         SpoofingRules.addSets(script, added, List.of());
         if (access.equals(loaded.access)) {
             return added.isEmpty() ? null : script.text();

@@ -76,10 +76,6 @@ final class NftScript {
     private final Map<String, StringBuilder> chains = new LinkedHashMap<>();
 
     /// @param variables what replaces each `$name` in rules
-    NftScript(Map<String, String> variables) {
-        this(variables, HostFilters.BOTH);
-    }
-
     NftScript(Map<String, String> variables, HostFilters host) {
         this.variables = variables;
         this.host = host;

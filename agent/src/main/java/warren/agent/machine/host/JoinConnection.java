@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.host;
 
-import warren.websocket.JoinStream;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import warren.websocket.JoinStream;
 
 /// A joining node's connection to a member. Reads fail once the time limit of a join exchange has
 /// passed. Not thread-safe.

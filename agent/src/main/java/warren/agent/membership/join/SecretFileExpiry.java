@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.join;
 
-import warren.agent.base.store.AgeFile;
-import warren.agent.base.store.NodeFiles;
-import warren.control.Durations;
-
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.agent.base.store.AgeFile;
+import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.StateDirectory;
 import warren.agent.machine.host.Host;
@@ -22,6 +20,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.SecretSchedule;
 import warren.control.Diagnosis;
+import warren.control.Durations;
 import warren.control.SecretFileStatus;
 
 /// Ends the time in which the cluster's secret file admits nodes. Each member refuses the file on

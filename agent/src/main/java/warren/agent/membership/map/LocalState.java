@@ -14,30 +14,26 @@ import warren.net.IpPrefix;
 
 /// What only this node knows about itself. Immutable.
 ///
-/// @param trusted the trusted subnets that this node is on
-/// @param inheritedVxlan where the kernel sent VXLAN packets when this agent started
 /// @param linkMtu the tunnel MTU that the host's links allow; 0 until the tunnel runs
 public record LocalState(
         List<Container> containers,
         List<Device> devices,
         AddressUse addresses,
-        List<IpPrefix> trusted,
-        Map<NodeId, IpAddress> inheritedVxlan,
+        Vxlan vxlan,
         int linkMtu,
         LocalNetworks networks) {
+    /// @param trusted the trusted subnets that this node is on
+    /// @param inherited where the kernel sent VXLAN packets when this agent started
+    public record Vxlan(List<IpPrefix> trusted, Map<NodeId, IpAddress> inherited) {
+        static final Vxlan NONE = new Vxlan(List.of(), Map.of());
+    }
+
     public static final LocalState NONE =
             new LocalState(
-                    List.of(),
-                    List.of(),
-                    AddressUse.NONE,
-                    List.of(),
-                    Map.of(),
-                    0,
-                    LocalNetworks.NONE);
+                    List.of(), List.of(), AddressUse.NONE, Vxlan.NONE, 0, LocalNetworks.NONE);
 
     public LocalState withContainers(Collection<Container> next) {
-        return new LocalState(
-                List.copyOf(next), devices, addresses, trusted, inheritedVxlan, linkMtu, networks);
+        return new LocalState(List.copyOf(next), devices, addresses, vxlan, linkMtu, networks);
     }
 
     /// Whether a container gets no routes, because another node keeps its address or another
@@ -66,39 +62,23 @@ public record LocalState(
     }
 
     public LocalState withDevices(List<Device> next) {
-        return new LocalState(
-                containers,
-                List.copyOf(next),
-                addresses,
-                trusted,
-                inheritedVxlan,
-                linkMtu,
-                networks);
+        return new LocalState(containers, List.copyOf(next), addresses, vxlan, linkMtu, networks);
     }
 
     public LocalState withAddresses(AddressUse next) {
-        return new LocalState(
-                containers, devices, next, trusted, inheritedVxlan, linkMtu, networks);
+        return new LocalState(containers, devices, next, vxlan, linkMtu, networks);
     }
 
-    public LocalState withVxlan(List<IpPrefix> subnets, Map<NodeId, IpAddress> inherited) {
-        return new LocalState(
-                containers,
-                devices,
-                addresses,
-                List.copyOf(subnets),
-                Map.copyOf(inherited),
-                linkMtu,
-                networks);
+    public LocalState withVxlan(List<IpPrefix> trusted, Map<NodeId, IpAddress> inherited) {
+        var next = new Vxlan(List.copyOf(trusted), Map.copyOf(inherited));
+        return new LocalState(containers, devices, addresses, next, linkMtu, networks);
     }
 
     public LocalState withLinkMtu(int next) {
-        return new LocalState(
-                containers, devices, addresses, trusted, inheritedVxlan, next, networks);
+        return new LocalState(containers, devices, addresses, vxlan, next, networks);
     }
 
     public LocalState withNetworks(LocalNetworks next) {
-        return new LocalState(
-                containers, devices, addresses, trusted, inheritedVxlan, linkMtu, next);
+        return new LocalState(containers, devices, addresses, vxlan, linkMtu, next);
     }
 }

@@ -194,10 +194,11 @@ public final class NetworkMap {
         PathSnapshot.Path path = paths.paths().get(peer.id());
         IpAddress known =
                 path == null || path.verified() == null
-                        ? local.inheritedVxlan().get(peer.id())
+                        ? local.vxlan().inherited().get(peer.id())
                         : path.verified();
         return known != null
-                        && SharedSubnets.addresses(local.trusted(), peer.content()).contains(known)
+                        && SharedSubnets.addresses(local.vxlan().trusted(), peer.content())
+                                .contains(known)
                 ? known
                 : null;
     }

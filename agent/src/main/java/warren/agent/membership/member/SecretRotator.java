@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.member;
 
-import warren.agent.base.store.AgeFile;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import warren.agent.base.store.AgeFile;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;

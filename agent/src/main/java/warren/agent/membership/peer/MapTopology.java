@@ -31,7 +31,7 @@ final class MapTopology {
             long nowNanos) {
         List<IpPrefix> overlay = NodeAddress.inside(map.cluster());
         Candidates candidates = new Candidates(names, underlay, overlay);
-        List<IpPrefix> trusted = map.local().trusted();
+        List<IpPrefix> trusted = map.local().vxlan().trusted();
         List<PeerEndpoints> members = new ArrayList<>();
         for (Member member : map.tunnelPeers()) {
             NodeContent content = member.record().content();

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
-import warren.agent.base.store.StateFile;
-
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import warren.agent.base.store.StateDirectory;
+import warren.agent.base.store.StateFile;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireReader;

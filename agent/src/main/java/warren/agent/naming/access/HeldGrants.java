@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
-import warren.agent.base.store.StateFile;
-
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
@@ -11,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import warren.agent.base.store.StateFile;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node.setup;
 
-import warren.agent.base.store.AgeFile;
-import warren.agent.membership.join.SecretFileExpiry;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +11,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.AgentConfig;
 import warren.agent.base.config.Settings;
+import warren.agent.base.store.AgeFile;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.NodeSettings;
 import warren.agent.base.store.SavedNode;
@@ -26,6 +24,7 @@ import warren.agent.machine.tunnel.Tunnel;
 import warren.agent.membership.invitation.Redeemer;
 import warren.agent.membership.join.JoinDialer;
 import warren.agent.membership.join.SecretFile;
+import warren.agent.membership.join.SecretFileExpiry;
 import warren.agent.membership.key.KeyRotation;
 import warren.agent.membership.map.EndpointInput;
 import warren.agent.membership.map.LocalEndpoints;

@@ -217,7 +217,7 @@ public final class FastPathStep implements Feature {
     ///
     /// @param known the links' filters, if this pass has already read them
     public void apply(NetworkMap map, Snapshot snapshot, int tunnel, @Nullable Filters known) {
-        vetoes.readHost(map.local().trusted(), snapshot);
+        vetoes.readHost(map.local().vxlan().trusted(), snapshot);
         if (checked != null) { // this pass may have changed the links and the routing rules
             checkRules(checked);
         }

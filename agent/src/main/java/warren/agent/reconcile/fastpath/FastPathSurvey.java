@@ -132,7 +132,7 @@ final class FastPathSurvey {
                 continue;
             }
             Route route = kernel.routeTo(remote);
-            IpPrefix subnet = SharedSubnets.around(remote, map.local().trusted());
+            IpPrefix subnet = SharedSubnets.around(remote, map.local().vxlan().trusted());
             String obstacle =
                     nodeObstacle != null
                             ? nodeObstacle

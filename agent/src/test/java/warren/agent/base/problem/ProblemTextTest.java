@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.base.problem;
 
-import warren.agent.node.DaemonSamples;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
@@ -42,8 +40,9 @@ import warren.agent.naming.access.AccessSamples;
 import warren.agent.naming.discovery.DiscoverySamples;
 import warren.agent.naming.names.DnsCheckSamples;
 import warren.agent.naming.stable.StableSamples;
-import warren.agent.node.setup.JoinSamples;
+import warren.agent.node.DaemonSamples;
 import warren.agent.node.NodeStartSamples;
+import warren.agent.node.setup.JoinSamples;
 import warren.agent.reconcile.ReconcileSamples;
 import warren.agent.reconcile.gateway.DeviceCheckSamples;
 import warren.control.Diagnosis;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -27,6 +25,7 @@ import warren.linux.route.Link;
 import warren.linux.route.Route;
 import warren.linux.route.RouteFilter;
 import warren.linux.route.Rtnetlink;
+import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.dns;
 
-import warren.linux.testing.Namespaces;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -41,6 +39,7 @@ import warren.agent.machine.host.MemoryDns;
 import warren.agent.naming.names.Dns;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 
 /// Real sockets and rules in a namespace that is set up like a Docker container's.
@@ -317,7 +316,7 @@ class ContainerResolversTest {
     void neverEntersAnotherNamespaceAtTheSamePath() {
         assertThrows(
                 IOException.class,
-                new ContainerSockets(container.netns(), new NamespaceId(0, 0), null)::udp);
+                new Sockets.InContainer(container.netns(), new NamespaceId(0, 0), null)::udp);
     }
 
     @Test

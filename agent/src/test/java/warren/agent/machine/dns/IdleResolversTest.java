@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.dns;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -22,6 +20,7 @@ import warren.agent.machine.host.MemoryDns;
 import warren.lab.Command;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.Nftables;
+import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 
 /// The periodic work for containers that do not change is bounded. Each check of a container sends

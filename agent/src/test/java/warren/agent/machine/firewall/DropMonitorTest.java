@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -17,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.machine.process.Tool;
 import warren.control.Diagnosis;
 import warren.linux.netfilter.Nftables;
+import warren.linux.testing.Namespaces;
 
 /// Gossip arrives on a veth that stands in for the tunnel. Both ends are in the test's namespaces.
 @Tag("root")

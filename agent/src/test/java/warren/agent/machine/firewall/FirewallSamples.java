@@ -3,7 +3,7 @@ package warren.agent.machine.firewall;
 
 import java.io.IOException;
 import java.util.List;
-import warren.agent.diagnostics.status.TunnelDrops;
+import warren.agent.diagnostics.status.HealthReport;
 import warren.control.Diagnosis;
 import warren.control.ProblemException;
 import warren.linux.netfilter.NftChain;
@@ -28,7 +28,8 @@ public final class FirewallSamples {
         var rejected = new IOException("nft failed: Error: Operation not supported");
         return List.of(
                 ufw.describe(CounterPair.TUNNEL_IN, "all"),
-                TunnelDrops.relaying(ufw.describe(CounterPair.TUNNEL_IN, "all"), List.of("host-b")),
+                HealthReport.forcesRelay(
+                        ufw.describe(CounterPair.TUNNEL_IN, "all"), List.of("host-b")),
                 firewalld.describe(CounterPair.TUNNEL_IN, "all"),
                 nftables.describe(CounterPair.TUNNEL_IN, "7 of 20"),
                 iptables.describe(CounterPair.TUNNEL_OUT, "all"),

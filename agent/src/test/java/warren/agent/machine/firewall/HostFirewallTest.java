@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.machine.process.Tool;
+import warren.linux.testing.Namespaces;
 
 /// Uses real iptables in private network namespaces.
 @Tag("root")

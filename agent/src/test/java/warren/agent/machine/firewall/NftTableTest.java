@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -27,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.machine.firewall.Rulesets.Use;
 import warren.agent.machine.process.Tool;
+import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -98,7 +97,7 @@ class NftTableTest {
                                                 network.address(),
                                                 Instant.ofEpochSecond(4_000_000_000L + i)))
                         .toList();
-        NftScript script = new NftScript(Map.of("drop", "drop"));
+        NftScript script = new NftScript(Map.of("drop", "drop"), HostFilters.BOTH);
         DeviceRules.addFilters(script, new NftRuleset.Devices(51823, null, all));
         inNamespace(
                 _ -> {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,6 +22,7 @@ import warren.lab.DebianNft;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.linux.netfilter.Nftables;
+import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 
 /// Every variant of the ruleset, with the real `nft` of each Debian release.

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -26,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.Eventually;
 import warren.agent.machine.process.Tool;
 import warren.cluster.probe.Probe;
+import warren.linux.testing.Namespaces;
 import warren.linux.tun.Tun;
 import warren.net.IpAddress;
 
@@ -118,7 +117,8 @@ class ShortcutRulesTest {
                                     "containers",
                                     "",
                                     "tunnel",
-                                    ""));
+                                    ""),
+                            HostFilters.BOTH);
             ShortcutRules.addTunnel(script, "wg0", ports, true);
 
             assertEquals(ports.equals(usual), script.text().contains("accept"), ports.toString());

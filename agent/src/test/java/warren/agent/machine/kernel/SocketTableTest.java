@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.kernel;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -25,6 +23,7 @@ import warren.linux.route.LinkSettings;
 import warren.linux.route.NewLink;
 import warren.linux.route.Rtnetlink;
 import warren.linux.sockdiag.SocketDiag;
+import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 
 @Tag("root")

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.tunnel;
 
-import warren.linux.testing.Namespaces;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -30,6 +28,7 @@ import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
+import warren.linux.testing.Namespaces;
 import warren.net.InterfaceConfig;
 import warren.tunnel.confine.Role;
 

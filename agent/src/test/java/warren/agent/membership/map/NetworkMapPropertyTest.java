@@ -108,7 +108,7 @@ class NetworkMapPropertyTest {
                         "seed " + seed);
                 if (map.path(peer.id()) instanceof SelectedPath.Vxlan path) {
                     unencrypted++;
-                    assertEquals(List.of(LAN), map.local().trusted(), "seed " + seed);
+                    assertEquals(List.of(LAN), map.local().vxlan().trusted(), "seed " + seed);
                     assertEquals(List.of(LAN), peer.record().content().trusted(), "seed " + seed);
                     assertEquals(
                             path.remote(),

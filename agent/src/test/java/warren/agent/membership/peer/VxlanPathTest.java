@@ -101,7 +101,9 @@ class VxlanPathTest {
     @Test
     void aRestartedAgentKeepsTheKernelsVxlanPeers() {
         Member peer = peer(MemberState.ALIVE, subnets("10.0.0.0/24"), "10.0.0.2");
-        local = local.withVxlan(local.trusted(), Map.of(peer.id(), IpAddress.parse("10.0.0.2")));
+        local =
+                local.withVxlan(
+                        local.vxlan().trusted(), Map.of(peer.id(), IpAddress.parse("10.0.0.2")));
         assertEquals("10.0.0.2", remote(peer));
         hear(peer, "192.0.2.2");
         assertInstanceOf(SelectedPath.Direct.class, selected(peer, LATER));

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
-import warren.agent.base.store.StateFile;
-
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -26,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.base.store.StateDirectory;
+import warren.agent.base.store.StateFile;
 import warren.agent.base.store.TestNodes;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.map.TestMaps;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node.setup;
 
-
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
