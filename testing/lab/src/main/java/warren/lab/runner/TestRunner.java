@@ -54,18 +54,22 @@ public final class TestRunner {
         classes.sort(Comparator.comparing(TestIdentifier::getLegacyReportingName));
         List<String> lines = new ArrayList<>();
         for (TestIdentifier type : classes) {
-            for (TestIdentifier test : plan.getDescendants(type)) {
-                if (test.getSource().orElse(null) instanceof MethodSource method) {
-                    String tags =
-                            test.getTags().stream().map(TestTag::getName).collect(joining(","));
-                    String name = type.getLegacyReportingName();
-                    lines.add(
-                            String.join(
-                                    "\t", name, method.getMethodName(), tags, test.getUniqueId()));
-                }
-            }
+            String name = type.getLegacyReportingName();
+            Stream.concat(Stream.of(type), plan.getDescendants(type).stream())
+                    .filter(test -> plan.getChildren(test).isEmpty())
+                    .forEach(test -> lines.add(name + "\t" + fields(test)));
         }
         return lines;
+    }
+
+    /// JUnit finds the methods of a parameterized class only when it runs the class. Such a class
+    /// is
+    /// therefore listed as one test without a method, and only the tags on the class count.
+    private static String fields(TestIdentifier test) {
+        String method =
+                test.getSource().orElse(null) instanceof MethodSource it ? it.getMethodName() : "";
+        String tags = test.getTags().stream().map(TestTag::getName).collect(joining(","));
+        return String.join("\t", method, tags, test.getUniqueId());
     }
 
     static void run(List<String> tests, PrintStream results) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.JUnitException;
@@ -44,6 +45,15 @@ final class TestRunnerTest {
         @AfterAll
         static void cleanUp() {
             throw new IllegalStateException();
+        }
+    }
+
+    @ParameterizedClass
+    @ValueSource(ints = {1, 2})
+    record Template(int number) {
+        @Test
+        void isPositive() {
+            assertEquals(1, Integer.signum(number));
         }
     }
 
@@ -84,5 +94,14 @@ final class TestRunnerTest {
         var results = new ByteArrayOutputStream();
         TestRunner.run(List.of(test), new PrintStream(results, true, UTF_8));
         return results.toString(UTF_8);
+    }
+
+    @Test
+    void runsEachInvocationOfAParameterizedClass() {
+        List<String> listed = TestRunner.list(List.of(selectClass(Template.class)));
+
+        assertEquals(1, listed.size());
+        assertEquals(
+                2, run(listed.getFirst()).lines().filter(it -> it.startsWith("passed")).count());
     }
 }
