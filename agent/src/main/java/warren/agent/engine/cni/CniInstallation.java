@@ -22,7 +22,7 @@ import warren.control.RefusedException;
 /// Installs the files that container runtimes look for: a network configuration, and the plugins
 /// that it names. Netavark needs only the plugin.
 final class CniInstallation {
-    private static final int TIMEOUT_SECONDS = 10;
+    private static final int VERSION_TIMEOUT_SECONDS = 10;
 
     private static final String NAME = NetworkFile.NAME;
 
@@ -148,7 +148,7 @@ final class CniInstallation {
             // The reference plugins reply without reading the request.
         }
         try (InputStream reply = process.getInputStream()) {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException(plugin + " did not reply to VERSION");
             }
             JsonNode versions = JsonMapper.shared().readTree(reply).path("supportedVersions");
