@@ -2,12 +2,14 @@
 package warren.control;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Replaces this node's configured endpoints.
 ///
-/// @param endpoints each `HOST[:PORT]`; empty to detect them
-public record EndpointRequest(List<String> endpoints) implements Message {
+/// @param endpoints each `HOST[:PORT]`; empty to detect them. The agent refuses null, because a
+/// misspelt field would otherwise erase the endpoints
+public record EndpointRequest(@Nullable List<String> endpoints) implements Message {
     public EndpointRequest {
-        endpoints = List.copyOf(endpoints);
+        endpoints = endpoints == null ? null : List.copyOf(endpoints);
     }
 }

@@ -117,7 +117,7 @@ final class Json {
             }
             return value;
         }
-        if (field.rawType() == List.class) {
+        if (field.rawType() == List.class && !field.isNullable()) {
             return List.of();
         }
         if (field.rawType() == boolean.class) {

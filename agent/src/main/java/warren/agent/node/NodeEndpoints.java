@@ -11,6 +11,7 @@ import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
+import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.RefusedException;
 import warren.control.Routes;
@@ -21,7 +22,17 @@ record NodeEndpoints(NodeCore core, Reconciler reconciler) implements Feature {
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.ENDPOINTS, _ -> current());
-        registry.addRoute(Routes.SET_ENDPOINTS, request -> replace(request.endpoints()));
+        registry.addRoute(Routes.SET_ENDPOINTS, request -> replace(required(request)));
+    }
+
+    private static List<String> required(EndpointRequest request) throws RefusedException {
+        List<String> endpoints = request.endpoints();
+        if (endpoints == null) {
+            throw RefusedException.of(
+                    "the field endpoints is missing",
+                    "send an empty array to detect the endpoints");
+        }
+        return endpoints;
     }
 
     Endpoints current() {

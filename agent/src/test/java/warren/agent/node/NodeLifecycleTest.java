@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
+import warren.control.Message;
 import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.control.Status;
@@ -177,5 +179,16 @@ class NodeLifecycleTest {
             Files.delete(each);
         }
         agents.pass(Duration.ofSeconds(15));
+    }
+
+    @Test
+    void aRequestWithoutEndpointsErasesNone() throws IOException {
+        a.daemon().call(Routes.SET_ENDPOINTS, new EndpointRequest(List.of("192.0.2.9")));
+        EndpointRequest misspelt =
+                Message.read(
+                        EndpointRequest.class,
+                        "{\"endpoint\": []}".getBytes(StandardCharsets.UTF_8));
+        assertThrows(RefusedException.class, () -> a.daemon().call(Routes.SET_ENDPOINTS, misspelt));
+        assertEquals(1, a.daemon().call(Routes.ENDPOINTS).configured().size());
     }
 }
