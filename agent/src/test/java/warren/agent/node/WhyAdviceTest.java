@@ -27,11 +27,13 @@ import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
 import warren.cluster.node.FastCurves;
 import warren.control.Attempt;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
 import warren.control.Remedy;
 import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
+import warren.net.IpAddress;
 
 /// What `warren why` advises about a paused or mistyped destination. `web` runs on a.
 @ExtendWith(FastCurves.class)
@@ -107,6 +109,24 @@ class WhyAdviceTest {
                         Attempt.Outcome.CONNECTED),
                 why("db").attempts().stream()
                         .collect(Collectors.toMap(Attempt::node, Attempt::outcome)));
+    }
+
+    @Test
+    void aRefusalIsReportedOnTheServersNodeWhileItsAgentIsSilent() throws IOException {
+        MemoryContainer.start(b, "db", null, null);
+        agents.pass(Duration.ofSeconds(5));
+        b.daemon().close();
+        Diagnosis cause =
+                a.daemon().call(Routes.WHY, new WhyRequest("web", "db:81")).causeList().getFirst();
+        assertEquals("on b, db refuses connections on port 81/tcp", cause.headline());
+    }
+
+    @Test
+    void anAttachedNamespaceGetsNoDockerCommand() throws IOException {
+        MemoryContainer.start(b, "db", IpAddress.parse("10.100.200.9"), null);
+        agents.pass(Duration.ofSeconds(10));
+        String remedy = why("db:80").causeList().getFirst().remedy();
+        assertTrue(remedy.contains("warren attach --ip") && !remedy.contains("docker"), remedy);
     }
 
     @Test

@@ -221,32 +221,30 @@ class WhyAgentsTest {
         assertAdvises(
                 "store",
                 "db:80",
-                "warren network create --internal store-db && docker network connect --driver-opt warren.allow=store:80 store-db db");
+                "add db on b to the network store-db with the access rule \"store:80\"");
         assertAdvises(
                 "admin",
                 "store:80",
-                "docker network connect --driver-opt warren.allow=none back admin");
-        assertAdvises("web", "store:80", "docker network connect back web");
+                "add admin on a to the network back with the access rule \"none\"");
+        assertAdvises("web", "store:80", "add web on a to the network back, with");
         assertAdvises(
                 "vault",
                 "db:80",
-                "warren network create --internal vault-db && docker network connect --driver-opt warren.allow=vault:80 vault-db db");
+                "add db on b to the network vault-db with the access rule \"vault:80\"");
 
         attach(c, "cache", back + 70);
         pass(10);
         assertAdvises(
                 "web",
                 "store:80",
-                "warren network create --internal web-store && docker network connect --driver-opt warren.allow=web:80 web-store store");
+                "add store on b to the network web-store with the access rule \"web:80\"");
     }
 
-    private void assertAdvises(String from, String to, String command) throws IOException {
+    private void assertAdvises(String from, String to, String step) throws IOException {
         for (Agents.Agent on : agents.all()) {
-            assertEquals(
-                    List.of(command),
-                    why(on, from, to).causeList().getFirst().remedies().stream()
-                            .map(Remedy::command)
-                            .toList());
+            List<Remedy> remedies = why(on, from, to).causeList().getFirst().remedies();
+            assertEquals(1, remedies.size());
+            assertTrue(remedies.getFirst().text().contains(step), remedies::toString);
         }
     }
 

@@ -110,6 +110,10 @@ final class NameEncoding {
         return ShareMarker.isMarker(name.name()) ? 1 : 0;
     }
 
+    static boolean isShortId(String name) {
+        return SHORT_ID.matcher(name).matches();
+    }
+
     /// A name as gossip carries it: itself, or its hash if it is too long or has other characters.
     static String key(String name) {
         return NamedAddress.isName(name) && !name.endsWith(RESERVED)

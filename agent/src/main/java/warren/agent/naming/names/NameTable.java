@@ -238,6 +238,10 @@ final class NameTable {
         return entries("." + name).stream().anyMatch(it -> counts(it, networks));
     }
 
+    synchronized boolean hasShortId(IpAddress address) {
+        return at(address).names().stream().anyMatch(NameEncoding::isShortId);
+    }
+
     /// The name of the container or node with this address; null if there is none.
     synchronized @Nullable String nameOf(IpAddress address) {
         return at(address).title();

@@ -233,6 +233,11 @@ public final class Names implements AutoCloseable, Feature {
         return directory.table().all(NameEncoding.PROTECTED, _ -> true);
     }
 
+    /// Whether the container with this address has a short ID as one of its names.
+    public boolean hasShortId(IpAddress address) {
+        return directory.table().hasShortId(address);
+    }
+
     public @Nullable String nameOf(IpAddress address) {
         return directory.table().nameOf(address);
     }

@@ -77,7 +77,10 @@ public record Verdict(Observation seen) {
                         new Row(
                                 refused && connection.to().isNode() && port.refusal() != null,
                                 NOTHING_LISTENS,
-                                refused ? ConnectionProblems.refusedBehindHost(connection) : null),
+                                refused
+                                        ? atDestination(
+                                                ConnectionProblems.refusedBehindHost(connection))
+                                        : null),
                         new Row(true, REFUSED_BY_RULE, atDestination(port.refusal())),
                         // A node refuses connections to an address that has no container.
                         new Row(refused, NO_PATH, absent),
@@ -90,7 +93,9 @@ public record Verdict(Observation seen) {
                         new Row(
                                 refused && port.listener() == null,
                                 NOTHING_LISTENS,
-                                refused ? ConnectionProblems.refused(connection) : null),
+                                refused
+                                        ? atDestination(ConnectionProblems.refused(connection))
+                                        : null),
                         // A server that has stopped accepting connections ignores new ones.
                         new Row(
                                 reply.is(Reply.Kind.TIMED_OUT) && pause == null,

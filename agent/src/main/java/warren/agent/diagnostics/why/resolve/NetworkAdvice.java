@@ -38,8 +38,13 @@ public record NetworkAdvice(
     /// For a user to replace. As a rule, it admits only a container that is called so.
     private static final String ANY_CLIENT = "CLIENT";
 
+    private static final String OUTSIDE_DOCKER =
+            ", with its own engine or with `warren attach --ip SUBNET`; `warren network list` shows the subnet";
+
     public enum Kind {
         CONTAINER,
+        /// A container that Docker does not run, such as a namespace from `warren attach`.
+        OTHER_CONTAINER,
         DEVICE,
         NODE
     }
@@ -56,7 +61,11 @@ public record NetworkAdvice(
             @Nullable String alias,
             List<String> networks,
             boolean isProtected,
-            boolean isConfined) {}
+            boolean isConfined) {
+        boolean isContainer() {
+            return kind == Kind.CONTAINER || kind == Kind.OTHER_CONTAINER;
+        }
+    }
 
     /// The next step. After a step that creates a network, `warren why` advises the last one.
     public Remedy remedy() {
@@ -76,8 +85,7 @@ public record NetworkAdvice(
     /// A network of `peer` that `end` can join without opening anything else. On the default
     /// network, an isolated end would reach every container that has no rule.
     private Optional<String> joinable(End end, End peer) {
-        boolean mayJoinCommon =
-                end.networks.isEmpty() && (end.kind == Kind.CONTAINER || !end.isProtected);
+        boolean mayJoinCommon = end.networks.isEmpty() && (end.isContainer() || !end.isProtected);
         return peer.networks.stream()
                 .filter(
                         it ->
@@ -97,14 +105,19 @@ public record NetworkAdvice(
     }
 
     private static Remedy connect(End end, String network, @Nullable String rule) {
-        return Remedy.of(
-                "add %s on %s to the network %s%s, for example in Docker"
-                        .formatted(
-                                end.name,
-                                end.node,
-                                network,
-                                rule == null ? "" : " with the access rule \"" + rule + "\""),
-                connectCommand(end, network, rule));
+        String step = step(end, network, rule);
+        return end.kind == Kind.OTHER_CONTAINER
+                ? Remedy.of(step + OUTSIDE_DOCKER)
+                : Remedy.of(step + ", for example in Docker", connectCommand(end, network, rule));
+    }
+
+    private static String step(End end, String network, @Nullable String rule) {
+        return "add %s on %s to the network %s%s"
+                .formatted(
+                        end.name,
+                        end.node,
+                        network,
+                        rule == null ? "" : " with the access rule \"" + rule + "\"");
     }
 
     private static String connectCommand(End end, String network, @Nullable String rule) {
@@ -135,6 +148,15 @@ public record NetworkAdvice(
         String create = "warren network create --internal " + network;
         String advice =
                 "give %s and %s a network of their own: ".formatted(client.name, server.name);
+        if (server.kind == Kind.OTHER_CONTAINER) {
+            return Remedy.of(
+                    advice
+                            + "run this, "
+                            + step(server, network, serverRule())
+                            + OUTSIDE_DOCKER
+                            + ". Then repeat `warren why`",
+                    create);
+        }
         return server.kind == Kind.DEVICE
                 ? Remedy.of(
                         advice

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.why.resolve.NetworkAdvice.End;
 import warren.agent.diagnostics.why.resolve.NetworkAdvice.Kind;
+import warren.agent.machine.container.Container;
 import warren.agent.machine.container.Ports;
 import warren.agent.naming.names.Names;
 import warren.cluster.network.NetworkEntry.Definition;
@@ -72,8 +73,7 @@ public record NetworkSurvey(TargetResolver targets) {
 
     private End end(Target target) {
         List<IpAddress> addresses = targets.addressesOf(target);
-        Kind kind =
-                target.isNode() ? Kind.NODE : isDevice(addresses) ? Kind.DEVICE : Kind.CONTAINER;
+        Kind kind = target.isNode() ? Kind.NODE : kindOf(addresses);
         return new End(
                 kind,
                 target.name(),
@@ -82,7 +82,9 @@ public record NetworkSurvey(TargetResolver targets) {
                 targets.networksOf(target),
                 hasRule(target)
                         || addresses.stream().anyMatch(it -> !targets.network(it).isCommon()),
-                kind == Kind.CONTAINER && addresses.stream().allMatch(this::mayBeInternal));
+                kind != Kind.NODE
+                        && kind != Kind.DEVICE
+                        && addresses.stream().allMatch(this::mayBeInternal));
     }
 
     /// Whether a container has an access rule on any of its networks.
@@ -90,8 +92,17 @@ public record NetworkSurvey(TargetResolver targets) {
         return targets.addressesOf(target).stream().anyMatch(targets.names().withRules()::contains);
     }
 
-    private boolean isDevice(List<IpAddress> addresses) {
-        return addresses.stream().anyMatch(it -> targets.map().get().device(it) != null);
+    private Kind kindOf(List<IpAddress> addresses) {
+        if (addresses.stream().anyMatch(it -> targets.map().get().device(it) != null)) {
+            return Kind.DEVICE;
+        }
+        return addresses.stream().anyMatch(this::isDocker) ? Kind.CONTAINER : Kind.OTHER_CONTAINER;
+    }
+
+    /// Of another node's container, only the short ID among its names reveals the engine.
+    private boolean isDocker(IpAddress address) {
+        Container local = targets.map().get().container(address);
+        return local == null ? targets.names().hasShortId(address) : local.isDocker();
     }
 
     private @Nullable String service(Target target, List<IpAddress> addresses) {
