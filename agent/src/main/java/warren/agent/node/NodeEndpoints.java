@@ -13,6 +13,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
 import warren.control.EndpointRequest;
 import warren.control.Endpoints;
+import warren.control.MalformedJsonException;
 import warren.control.RefusedException;
 import warren.control.Routes;
 
@@ -25,12 +26,10 @@ record NodeEndpoints(NodeCore core, Reconciler reconciler) implements Feature {
         registry.addRoute(Routes.SET_ENDPOINTS, request -> replace(required(request)));
     }
 
-    private static List<String> required(EndpointRequest request) throws RefusedException {
+    private static List<String> required(EndpointRequest request) throws MalformedJsonException {
         List<String> endpoints = request.endpoints();
         if (endpoints == null) {
-            throw RefusedException.of(
-                    "the field endpoints is missing",
-                    "send an empty array to detect the endpoints");
+            throw new MalformedJsonException("field endpoints is missing");
         }
         return endpoints;
     }

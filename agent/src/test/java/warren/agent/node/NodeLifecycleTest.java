@@ -35,6 +35,7 @@ import warren.control.EndpointRequest;
 import warren.control.Endpoints;
 import warren.control.JoinRequest;
 import warren.control.LeaveRequest;
+import warren.control.MalformedJsonException;
 import warren.control.Message;
 import warren.control.RefusedException;
 import warren.control.Routes;
@@ -188,7 +189,9 @@ class NodeLifecycleTest {
                 Message.read(
                         EndpointRequest.class,
                         "{\"endpoint\": []}".getBytes(StandardCharsets.UTF_8));
-        assertThrows(RefusedException.class, () -> a.daemon().call(Routes.SET_ENDPOINTS, misspelt));
+        assertThrows(
+                MalformedJsonException.class,
+                () -> a.daemon().call(Routes.SET_ENDPOINTS, misspelt));
         assertEquals(1, a.daemon().call(Routes.ENDPOINTS).configured().size());
     }
 }

@@ -55,7 +55,7 @@ public final class AccessControl {
                 state,
                 NodeFiles.GRANTS,
                 file::parse,
-                "check that all nodes with access rules are connected");
+                "first make sure that the agents of all nodes with access rules run");
         this.issued = new IssuedGrants(file.in(state, NodeFiles.GRANTS), random);
         this.held = new HeldGrants(file.in(backup.directory(), HELD));
     }

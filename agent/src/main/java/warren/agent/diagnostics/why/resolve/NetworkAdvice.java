@@ -39,7 +39,7 @@ public record NetworkAdvice(
     private static final String ANY_CLIENT = "CLIENT";
 
     private static final String OUTSIDE_DOCKER =
-            ", with its own engine or with `warren attach --ip SUBNET`; `warren network list` shows the subnet";
+            ", with its own engine. A plain namespace needs a second `warren attach --ip SUBNET` with another name and `--ifname`, and clients and rules on that network must use that name";
 
     public enum Kind {
         CONTAINER,
