@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
-import java.util.random.RandomGenerator;
 import warren.agent.base.config.AgentConfig;
 import warren.agent.base.config.Settings;
 import warren.agent.base.store.RuntimeBackup;
@@ -35,6 +31,7 @@ import warren.agent.naming.access.AccessControl;
 import warren.agent.naming.access.AdmissionGate;
 import warren.agent.naming.access.GrantExchange;
 import warren.agent.naming.names.Names;
+import warren.agent.naming.names.ServiceDirectory;
 import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.ContainerStep;
 import warren.agent.reconcile.FirewallStep;
@@ -51,6 +48,11 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.probe.Probe;
 import warren.control.Diagnosis;
 import warren.websocket.ProbePorts;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
 
 /// Creates the parts of a node that make traffic flow: path discovery, DNS, and the reconciler
 /// with the steps of its passes.
@@ -107,7 +109,7 @@ final class DataPlane implements Feature {
         Duration period = config.get(Settings.KEY_ROTATION).orElse(null);
         keyRotation = new KeyRotation(host, core.files(), gossip, notices::hasConfirmed, period);
 
-        var gate = new AdmissionGate(host, map, core.socket(), access::inForce);
+        var gate = new AdmissionGate(host, map, core.socket(), access::inForce, this::services);
         names = new Names(core, gate::await);
         grants = new GrantExchange(core, access, names, gate);
 
@@ -209,6 +211,10 @@ final class DataPlane implements Feature {
         return core.config().get(Settings.TRANSPORT) == Settings.Transport.WEBSOCKET
                 ? ports.onlyWebSocket()
                 : ports;
+    }
+
+    private ServiceDirectory services() {
+        return names;
     }
 
     private void wake() {

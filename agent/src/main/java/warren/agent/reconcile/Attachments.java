@@ -1,16 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.AddressPool;
@@ -19,6 +11,7 @@ import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerLink;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Containers;
+import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.container.Lease;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
@@ -46,6 +39,16 @@ import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 
 /// Attaches and detaches containers on request. May be called from any thread; all changes run on
 /// the reconcile loop.
@@ -348,6 +351,14 @@ public final class Attachments implements AddressPool, Feature {
                             reconciler.rulesChanged();
                         }
                     });
+        }
+    }
+
+    /// Notes what exists in Docker. Call it before [#setNames], so that a new client never sees the
+    /// service of another project in place of its own.
+    public void setContents(EngineContents contents) {
+        if (dns.setContents(contents)) {
+            reconciler.namesChanged();
         }
     }
 

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.AddressUse;
 import warren.agent.machine.container.ContainerNames;
@@ -15,11 +9,19 @@ import warren.agent.machine.device.Device;
 import warren.agent.machine.kernel.Snapshot;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.naming.names.Names;
+import warren.agent.naming.names.ServiceDirectory;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Member;
 import warren.control.Diagnosis;
 import warren.linux.route.Link;
 import warren.net.IpAddress;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /// Keeps the map's containers and addresses current, and applies the map's MTU to the containers.
 /// Confined to the reconcile loop, except for [#setNames].
@@ -41,6 +43,10 @@ public final class ContainerStep {
 
     public Containers containers() {
         return containers;
+    }
+
+    ServiceDirectory services() {
+        return names;
     }
 
     public void publish() {

@@ -2,12 +2,9 @@
 package warren.agent.reconcile;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.OptionalLong;
+
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.PacketFilter;
@@ -27,6 +24,12 @@ import warren.control.TrustRequest;
 import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
 import warren.paths.TunnelMtu;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 
 /// Applies the [NetworkMap] to the kernel and the tunnel. [#run] lists the phases in the order
 /// that keeps plaintext and forbidden traffic out. Confined to the reconcile loop.
@@ -111,7 +114,7 @@ public final class Pass {
 
         // 1. Plan. All phases use the members of this map, even if gossip changes them meanwhile.
         NetworkMap planned = map.get();
-        Admissions admissions = access.plan(planned);
+        Admissions admissions = access.plan(planned, containers.services());
 
         // 2. Close what the plan forbids. The fast path is first, because it bypasses the ruleset.
         access.cancelGrantsOutside(admissions);

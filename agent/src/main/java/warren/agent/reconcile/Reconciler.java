@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.PacketFilter;
@@ -28,6 +22,14 @@ import warren.control.TrustRequest;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
 import warren.paths.Contact;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// The thread `reconcile`, which decides when a [Pass] runs, and with which scope.
 ///
@@ -127,7 +129,7 @@ public final class Reconciler implements ReconcileLoop {
         if (map.get().local().containers().stream().anyMatch(it -> it.rule() != null)) {
             loop.offer(
                     () -> {
-                        grants.namesChanged();
+                        grantsChanged |= grants.namesChanged();
                         loop.dueBy(host.nanoTime());
                     });
         }

@@ -3,14 +3,8 @@ package warren.agent.base.store;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
@@ -32,6 +26,14 @@ import warren.control.ProblemException;
 import warren.control.Remedy;
 import warren.net.PrivateKey;
 import warren.tunnel.files.TimestampFiles;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Function;
 
 /// The files of a node that belongs to a cluster. `records` is written last and shows that the
 /// others are complete: without it the machine counts as uninitialised.
@@ -60,6 +62,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `rules.json`      | the containers' access rules                | reconcile loop          |
 /// | `docker-rules`    | the rules that Docker's containers keep     | Docker loop             |
 /// | `grants`          | the addresses that other nodes' rules admit | reconcile loop          |
+/// | `compose-services`| the Compose services that have containers   | Docker loop             |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists if Docker is enabled          | `docker enable`         |
 /// | `cni`             | empty; exists if CNI is enabled             | `cni enable`            |
@@ -111,6 +114,7 @@ public record NodeFiles(StateDirectory directory) {
     public static final String RULES = "rules.json";
     public static final String DOCKER_RULES = "docker-rules";
     public static final String GRANTS = "grants";
+    public static final String COMPOSE_SERVICES = "compose-services";
     public static final String CERTIFICATE = "websocket.pem";
     public static final String ENTRY_POINTS = "entry-points";
     public static final String DESCRIPTIONS = "descriptions";
@@ -342,6 +346,7 @@ public record NodeFiles(StateDirectory directory) {
                         RULES,
                         DOCKER_RULES,
                         GRANTS,
+                        COMPOSE_SERVICES,
                         INVITATIONS,
                         INVITATION_DIALS,
                         CERTIFICATE,

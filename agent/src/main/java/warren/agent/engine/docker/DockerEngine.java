@@ -2,30 +2,19 @@
 package warren.agent.engine.docker;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.api.JsonServer;
 import warren.agent.base.config.Settings;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.dns.ResolverFiles;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
@@ -44,6 +33,22 @@ import warren.control.DockerNetwork;
 import warren.control.Outcome;
 import warren.control.Placement;
 import warren.control.Routes;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 
 /// The Docker integration. Once enabled, it creates Warren's networks in Docker and serves the
 /// driver. Public methods are called from any thread.
@@ -139,6 +144,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
                 () -> {
                     networks.removeAll();
                     files.enableDocker(false);
+                    attachments.setContents(EngineContents.EMPTY);
                     for (String key : DockerWatch.held(attachments)) {
                         attachments.release(key);
                     }

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.container.Share;
+import warren.control.text.UserText;
+
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,12 +25,6 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.ContainerNames;
-import warren.agent.machine.container.Readiness;
-import warren.agent.machine.container.Share;
-import warren.control.text.UserText;
 
 /// The containers that run, belong to a Compose service or are on a user-defined network, kept
 /// current from events. Confined to the Docker loop.
@@ -48,6 +52,9 @@ final class DockerInventory {
     private final StopSignals signals;
     private final Supplier<Map<String, Availability>> published;
     private boolean failed;
+
+    /// Whether Docker's list of containers has been read.
+    private boolean listed;
 
     /// Why the last inspection of a container has failed, by ID.
     private final Map<String, String> failures = new HashMap<>();
@@ -88,6 +95,7 @@ final class DockerInventory {
     /// Replaces the inventory with the containers that have these IDs.
     void resync(Set<String> ids) {
         failed = false;
+        listed = true;
         containers.keySet().retainAll(ids);
         networkLabels.clear();
         signals.retain(ids);
@@ -120,7 +128,6 @@ final class DockerInventory {
             case "start" -> {
                 signals.forget(id);
                 inspect(id);
-                inspectCreatedServicesBeside(id);
             }
             case "kill" -> signals.add(id, event.signal(), containers.get(id));
             case "disconnect" ->
@@ -132,22 +139,6 @@ final class DockerInventory {
             }
             default -> containers.computeIfPresent(id, (_, it) -> it.after(event.action()));
         }
-    }
-
-    /// Before Docker 25, Compose connects a container's further networks after it has created the
-    /// container, and Docker reports no event for that.
-    private void inspectCreatedServicesBeside(String id) {
-        DockerContainer started = containers.get(id);
-        String project = started == null ? "" : started.labels().project();
-        containers.forEach(
-                (other, it) -> {
-                    if (!project.isEmpty()
-                            && !other.equals(id)
-                            && it.labels().project().equals(project)
-                            && !it.state().hasEverStarted()) {
-                        inspect(other);
-                    }
-                });
     }
 
     /// The names of the endpoints with these keys, where known.
@@ -177,6 +168,20 @@ final class DockerInventory {
                     }
                 });
         return names;
+    }
+
+    EngineContents contents() {
+        Set<ServiceId> services = new HashSet<>();
+        for (DockerContainer container : containers.values()) {
+            ComposeLabels compose = container.labels().compose();
+            if (compose.isReplica()) {
+                services.add(compose.toProject().id());
+            }
+        }
+        Set<String> known = containers.keySet();
+        return new EngineContents(
+                listed && known.containsAll(inspecting) && known.containsAll(failures.keySet()),
+                services);
     }
 
     List<RunningContainer> running() {
@@ -220,8 +225,12 @@ final class DockerInventory {
     }
 
     private Readiness readiness(String id, DockerContainer container) {
-        return signals.remainingNanos(id, container.stop()) > 0
-                ? Readiness.STOPPING
+        if (signals.remainingNanos(id, container.stop()) > 0) {
+            return Readiness.STOPPING;
+        }
+        boolean isHook = container.labels().compose().role() == ComposeLabels.Role.HOOK;
+        return isHook && !container.state().paused()
+                ? Readiness.STARTING
                 : container.state().readiness();
     }
 

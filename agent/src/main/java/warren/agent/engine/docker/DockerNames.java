@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import warren.agent.engine.docker.DockerContainer.Endpoint;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ContainerNames;
+
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,10 +17,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import warren.agent.engine.docker.DockerContainer.Endpoint;
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.ComposeProject;
-import warren.agent.machine.container.ContainerNames;
 
 /// Derives the DNS names of Warren endpoints from a snapshot of this host's containers.
 final class DockerNames {
@@ -27,17 +27,10 @@ final class DockerNames {
     /// The members of each non-Warren network, by network name.
     private final Map<String, List<Member>> members = new HashMap<>();
 
-    /// The containers of each Compose project's services, including stopped ones.
-    private final Map<String, List<DockerContainer>> projects = new HashMap<>();
-
     /// @param warrenKeys the keys of the endpoints that are on Warren networks
     DockerNames(Collection<DockerContainer> containers, Set<String> warrenKeys) {
         this.warrenKeys = warrenKeys;
         for (DockerContainer container : containers) {
-            if (!container.labels().service().isEmpty()) {
-                projects.computeIfAbsent(container.labels().project(), _ -> new ArrayList<>())
-                        .add(container);
-            }
             for (Endpoint endpoint : container.endpoints()) {
                 if (!isWarren(endpoint)) {
                     members.computeIfAbsent(endpoint.network(), _ -> new ArrayList<>())
@@ -51,7 +44,7 @@ final class DockerNames {
     Map<String, ContainerNames> of(
             DockerContainer container, Function<String, Availability> availabilityByKey) {
         Map<String, ContainerNames> names = new HashMap<>();
-        ComposeProject project = project(container);
+        ComposeProject project = container.labels().compose().toProject();
         for (Endpoint endpoint : container.endpoints()) {
             if (isWarren(endpoint)) {
                 names.put(
@@ -67,32 +60,6 @@ final class DockerNames {
             }
         }
         return names;
-    }
-
-    private ComposeProject project(DockerContainer client) {
-        DockerLabels labels = client.labels();
-        if (labels.project().isEmpty()) {
-            return ComposeProject.NONE;
-        }
-        List<String> bridges =
-                client.endpoints().stream()
-                        .filter(it -> !isWarren(it))
-                        .map(Endpoint::network)
-                        .toList();
-        Set<String> neighbours = new HashSet<>();
-        Set<String> distant = new HashSet<>();
-        for (DockerContainer each : projects.getOrDefault(labels.project(), List.of())) {
-            Set<String> group =
-                    Collections.disjoint(each.networks(), bridges) ? distant : neighbours;
-            group.add(each.labels().service().toLowerCase(Locale.ROOT));
-        }
-        distant.removeAll(neighbours);
-        return new ComposeProject(
-                labels.project().toLowerCase(Locale.ROOT),
-                labels.service().toLowerCase(Locale.ROOT),
-                neighbours,
-                distant,
-                !bridges.isEmpty());
     }
 
     /// The names that a client must look up in Docker's resolver. Omits names of the form

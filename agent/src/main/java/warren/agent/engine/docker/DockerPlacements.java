@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+
+import warren.control.Placement;
+import warren.control.text.NameText;
+
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -10,10 +17,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import warren.control.Placement;
-import warren.control.text.NameText;
 
 /// Describes the containers that Warren's DNS does not know by the name that a user has given: the
 /// container's own name, an alias or its Compose service. Thread-safe.
@@ -58,7 +61,7 @@ record DockerPlacements(
                 container.endpoints().stream()
                         .filter(it -> keys.contains(it.key()))
                         .anyMatch(it -> it.names().stream().anyMatch(isWanted));
-        return isWanted.test(container.labels().service()) && !hasAlias
+        return isWanted.test(container.labels().compose().replicaOf()) && !hasAlias
                 ? new Placement(
                         Placement.Kind.UNKNOWN,
                         null,
@@ -91,7 +94,7 @@ record DockerPlacements(
 
     private static Stream<String> allNames(DockerContainer container) {
         return Stream.concat(
-                Stream.of(container.name(), container.labels().service()),
+                Stream.of(container.name(), container.labels().compose().replicaOf()),
                 container.endpoints().stream().flatMap(it -> it.names().stream()));
     }
 
@@ -128,7 +131,7 @@ record DockerPlacements(
                         .filter(it -> endpoints(it, networks).findAny().isPresent())
                         .toList();
         for (JsonNode each : candidates) {
-            if (isWanted.test(DockerLabels.parse(each.path("Labels")).service())) {
+            if (isWanted.test(ComposeLabels.parse(each.path("Labels"), List.of()).replicaOf())) {
                 return Optional.of(each);
             }
         }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import tools.jackson.databind.JsonNode;
+
+import warren.agent.machine.container.Readiness;
+
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import tools.jackson.databind.JsonNode;
-import warren.agent.machine.container.Readiness;
 
 /// The part of a container's state that events change. Immutable.
 ///
@@ -43,11 +45,6 @@ record DockerState(boolean running, boolean paused, String health, Instant start
             case "die" -> new DockerState(false, paused, health, started);
             default -> this;
         };
-    }
-
-    /// Docker reports the year 1 until then.
-    boolean hasEverStarted() {
-        return started.isAfter(Instant.EPOCH);
     }
 
     boolean hasHealthCheck() {

@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.base.store.StateFile;
+import warren.linux.namespace.NamespaceId;
+import warren.net.IpAddress;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -8,15 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
-import warren.agent.base.store.NodeFiles;
-import warren.agent.base.store.StateDirectory;
-import warren.agent.base.store.StateFile;
-import warren.linux.namespace.NamespaceId;
-import warren.net.IpAddress;
 
 /// `containers.json`: the attached containers, so that a restarted agent can adopt them. Each entry
 /// repeats the container's rule, in case the [RuleFile] is lost.
@@ -71,14 +73,9 @@ public final class ContainerFile {
         names.engineNames().forEach(tree.putArray("engineNames")::add);
         ComposeProject project = names.project();
         if (!project.equals(ComposeProject.NONE)) {
-            ObjectNode compose =
-                    tree.putObject("compose")
-                            .put("project", project.name())
-                            .put("service", project.service());
-            project.neighbours().forEach(compose.putArray("neighbours")::add);
-            if (project.isOnBridge()) { // the file says so by having this array
-                project.distant().forEach(compose.putArray("distant")::add);
-            }
+            tree.putObject("compose")
+                    .put("project", project.name())
+                    .put("service", project.service());
         }
     }
 
@@ -94,10 +91,7 @@ public final class ContainerFile {
                 Set.copyOf(strings(tree.path("engineNames"))),
                 new ComposeProject(
                         tree.at("/compose/project").stringValue(""),
-                        tree.at("/compose/service").stringValue(""),
-                        Set.copyOf(strings(tree.at("/compose/neighbours"))),
-                        Set.copyOf(strings(tree.at("/compose/distant"))),
-                        tree.at("/compose/distant").isArray()));
+                        tree.at("/compose/service").stringValue("")));
     }
 
     private static void write(Availability availability, ObjectNode tree) {

@@ -1,6 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.names.ClientNames;
+import warren.agent.naming.names.ServiceDirectory;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.Diagnosis;
+import warren.net.IpAddress;
+
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -12,20 +29,6 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import warren.agent.base.store.NodeFiles;
-import warren.agent.base.store.RuntimeBackup;
-import warren.agent.base.store.StateDirectory;
-import warren.agent.machine.container.ContainerNames;
-import warren.agent.membership.map.NetworkMap;
-import warren.agent.naming.names.ClientNames;
-import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
-import warren.cluster.node.OverlayNetwork;
-import warren.control.Diagnosis;
-import warren.net.IpAddress;
 
 /// Derives the [Admissions] from the map and the grants, and keeps granted addresses from other
 /// names. Confined to the reconcile loop, except for [#inForce].
@@ -61,9 +64,12 @@ public final class AccessControl {
     }
 
     /// What the ruleset for this map has to admit. Changes nothing.
-    public Admissions plan(NetworkMap map) {
+    public Admissions plan(NetworkMap map, ServiceDirectory services) {
         OverlayNetwork overlay = map.cluster().network();
-        Set<Client> listed = Client.listedIn(map).keySet();
+        Set<Client> listed =
+                ClientSelector.listedIn(map).keySet().stream()
+                        .flatMap(it -> it.candidates().stream())
+                        .collect(Collectors.toSet());
         Set<NamedAddress> names =
                 (listed.isEmpty() && issued.isEmpty()) ? Set.of() : ClientNames.of(map.local());
         Set<IpAddress> here = addressesInUse(map);
@@ -76,6 +82,7 @@ public final class AccessControl {
                                         && !here.contains(grant.address()));
         return Admissions.of(
                 map,
+                services,
                 names.stream().filter(it -> listed.contains(Client.of(it, overlay))).toList(),
                 remote,
                 addresses(stale(map, names)).stream().filter(here::contains).toList());

@@ -1,6 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.Container;
+import warren.agent.machine.host.AgentSocket;
+import warren.agent.machine.host.Host;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.names.ClientNames;
+import warren.agent.naming.names.ServiceDirectory;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.net.IpAddress;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,18 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.host.AgentSocket;
-import warren.agent.machine.host.Host;
-import warren.agent.membership.map.LiveMap;
-import warren.agent.membership.map.NetworkMap;
-import warren.agent.naming.names.ClientNames;
-import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
-import warren.net.IpAddress;
 
 /// Tells the resolver when an access rule is in force for a local container, so that a client that
 /// connects by name does not send before it is admitted. Each pair of client and target waits
@@ -57,12 +60,19 @@ public final class AdmissionGate {
     private final LiveMap map;
     private final AgentSocket socket;
     private final Supplier<Admissions> inForce;
+    private final Supplier<ServiceDirectory> services;
     private final Map<Pair, CompletableFuture<?>> results = new ConcurrentHashMap<>();
 
     /// By the number of their query. Guarded by `this`. The polling thread runs until it is empty.
     private final Map<Long, Wait> waits = new HashMap<>();
 
-    public AdmissionGate(Host host, LiveMap map, AgentSocket socket, Supplier<Admissions> inForce) {
+    public AdmissionGate(
+            Host host,
+            LiveMap map,
+            AgentSocket socket,
+            Supplier<Admissions> inForce,
+            Supplier<ServiceDirectory> services) {
+        this.services = services;
         this.host = host;
         this.map = map;
         this.socket = socket;
@@ -144,7 +154,15 @@ public final class AdmissionGate {
     private boolean isPending(AdmissionMessage.Query query) {
         Container target = map.get().container(query.target());
         return target != null
-                && query.client().stream().anyMatch(it -> inForce.get().isPending(target, it));
+                && query.client().stream()
+                        .anyMatch(
+                                it ->
+                                        inForce.get()
+                                                .isPending(
+                                                        target,
+                                                        it,
+                                                        map.get().cluster().network(),
+                                                        services.get()));
     }
 
     /// @param from authenticated by the tunnel

@@ -1,7 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.Ports;
+import warren.agent.machine.firewall.AccessFilters;
+import warren.agent.machine.firewall.NftRuleset;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.names.ServiceDirectory;
+import warren.cluster.node.Member;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,22 +25,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.Ports;
-import warren.agent.machine.firewall.AccessFilters;
-import warren.agent.machine.firewall.NftRuleset;
-import warren.agent.membership.map.NetworkMap;
-import warren.agent.naming.names.ClientNames;
-import warren.cluster.node.Member;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
-import warren.cluster.node.OverlayNetwork;
-import warren.net.IpAddress;
 
 /// Which addresses this node's rules admit, and which of its own may not send to other nodes.
-/// An immutable function of the map and the grants.
+/// An immutable function of the map, the grants and the clients' Compose services.
 ///
 /// @param grants the admitted names on other nodes, by the node that issued their grants
 public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> grants) {
@@ -34,6 +37,7 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
     /// @param held the grants that this node holds, by issuer
     static Admissions of(
             NetworkMap map,
+            ServiceDirectory services,
             List<NamedAddress> local,
             Map<NodeId, Set<NamedAddress>> held,
             List<IpAddress> quarantined) {
@@ -44,6 +48,7 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
                 admitted.stream()
                         .sorted()
                         .collect(Collectors.groupingBy(it -> Client.of(it, overlay)));
+        Map<ClientSelector, List<IpAddress>> selected = new HashMap<>();
         List<AccessFilters.Target> targets = new ArrayList<>();
         List<AccessFilters.Target> pending = new ArrayList<>();
         for (Container container : map.local().containers()) {
@@ -56,12 +61,12 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
                 List<AccessFilters.Permit> permits = new ArrayList<>();
                 for (AccessRule.Entry entry : rule.entries()) {
                     List<IpAddress> sources =
-                            Client.of(entry, container, overlay).stream()
-                                    .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
-                                    .map(NamedAddress::address)
-                                    .distinct()
-                                    .toList();
-                    permits.add(permit(entry.isForAnyone() ? null : sources, entry.ports()));
+                            entry.isForAnyone()
+                                    ? null
+                                    : selected.computeIfAbsent(
+                                            ClientSelector.of(entry, container, overlay),
+                                            it -> select(it, clients, services));
+                    permits.add(permit(sources, entry.ports()));
                 }
                 targets.add(
                         new AccessFilters.Target(
@@ -71,6 +76,18 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
         List<IpAddress> here =
                 local.stream().map(NamedAddress::address).distinct().sorted().toList();
         return new Admissions(new AccessFilters(targets, here, quarantined, pending), held);
+    }
+
+    private static List<IpAddress> select(
+            ClientSelector selector,
+            Map<Client, List<NamedAddress>> clients,
+            ServiceDirectory services) {
+        return selector.candidates().stream()
+                .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
+                .filter(selector.filter(services, false))
+                .map(NamedAddress::address)
+                .distinct()
+                .toList();
     }
 
     private static AccessFilters.Permit permit(@Nullable List<IpAddress> sources, Ports ports) {
@@ -105,7 +122,11 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
 
     /// Whether an entry of a container's rule lists a client's name, but does not admit its
     /// address.
-    boolean isPending(Container container, NamedAddress client) {
+    boolean isPending(
+            Container container,
+            NamedAddress client,
+            OverlayNetwork overlay,
+            ServiceDirectory services) {
         AccessRule rule = container.rule();
         if (rule == null) {
             return false;
@@ -113,7 +134,11 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
         List<AccessRule.Entry> admitting = admitting(container, client.address());
         return rule.entries().stream()
                 .filter(it -> !it.isForAnyone() && !admitting.contains(it))
-                .anyMatch(it -> ClientNames.of(it, container).contains(client.name()));
+                .anyMatch(
+                        it ->
+                                ClientSelector.of(it, container, overlay)
+                                        .filter(services, true)
+                                        .test(client));
     }
 
     /// Takes each admitted address from all VXLAN senders but its issuer. Unlike WireGuard, the

@@ -1,15 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.map.LiveMap;
@@ -22,6 +13,16 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// Requests grants for the names that gossip reports, issues grants, and recalls stale ones. Sends
 /// nothing while all agree. Confined to the reconcile loop, except for [#problems].
@@ -53,8 +54,10 @@ public final class GrantExchange {
         this.random = core.host().random();
     }
 
-    public void namesChanged() {
+    /// @return whether the ruleset has to change, because a Compose service has appeared or gone
+    public boolean namesChanged() {
         surveyDue = true;
+        return !access.plan(map.get(), names).equals(access.inForce());
     }
 
     /// @param from authenticated by the tunnel

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.names.ClientNames;
 import warren.agent.naming.names.Names;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-import warren.net.IpAddress;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Which grants this node needs, and which it has to recall.
 ///
-/// @param targets see [Client#listedIn]
+/// @param targets the names that this node's rules list, each with the containers whose rule lists
+/// it
 /// @param listed the remote clients that rules name, according to gossip, by their node
 /// @param stale see [IssuedGrants#stale]
 /// @param nodeNames the listed names that only a node has
@@ -28,26 +31,32 @@ record GrantSurvey(
     static final GrantSurvey NONE = new GrantSurvey(Map.of(), Map.of(), Map.of(), List.of());
 
     static GrantSurvey of(NetworkMap map, Names names, AccessControl access) {
-        Map<Client, Set<String>> targets = Client.listedIn(map);
+        Map<Client, Set<String>> targets = new LinkedHashMap<>();
         Map<NodeId, Set<NamedAddress>> listed = new TreeMap<>();
-        List<Client> nodeNames = new ArrayList<>();
-        for (Client client : targets.keySet()) {
-            List<IpAddress> addresses = names.clients(client.key(), client.network());
-            for (IpAddress address : addresses) {
-                NodeId owner = map.owner(address);
+        Set<Client> nodeNames = new LinkedHashSet<>();
+        for (var rule : ClientSelector.listedIn(map).entrySet()) {
+            ClientSelector selector = rule.getKey();
+            for (Client client : selector.candidates()) {
+                targets.computeIfAbsent(client, _ -> new TreeSet<>()).addAll(rule.getValue());
+            }
+            for (NamedAddress client : selector.find(names)) {
+                NodeId owner = map.owner(client.address());
                 if (owner != null && !owner.equals(map.own().id())) {
-                    listed.computeIfAbsent(owner, _ -> new HashSet<>())
-                            .add(new NamedAddress(client.key(), address));
+                    listed.computeIfAbsent(owner, _ -> new HashSet<>()).add(client);
                 }
             }
-            if (addresses.isEmpty()
-                    && names.isTaken(client.key(), client.network())
-                    && !client.key().equalsIgnoreCase(map.own().name())) {
-                nodeNames.add(client);
-            }
+            selector.plainCandidates().stream()
+                    .filter(it -> isOtherNode(it, map, names))
+                    .forEach(nodeNames::add);
         }
         Map<NodeId, Set<NamedAddress>> stale =
                 access.issued.isEmpty() ? Map.of() : access.stale(map, ClientNames.of(map.local()));
-        return new GrantSurvey(targets, listed, stale, nodeNames);
+        return new GrantSurvey(targets, listed, stale, List.copyOf(nodeNames));
+    }
+
+    private static boolean isOtherNode(Client client, NetworkMap map, Names names) {
+        return names.clients(client.key(), client.network()).isEmpty()
+                && names.isTaken(client.key(), client.network())
+                && !client.key().equalsIgnoreCase(map.own().name());
     }
 }

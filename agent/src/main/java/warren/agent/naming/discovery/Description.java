@@ -3,6 +3,12 @@ package warren.agent.naming.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.ServiceId;
+import warren.cluster.node.WireReader;
+import warren.cluster.node.WireWriter;
+
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -11,10 +17,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import warren.agent.naming.names.ServiceId;
-import warren.cluster.node.WireReader;
-import warren.cluster.node.WireWriter;
 
 /// Everything about a shared container that leaves its node. Immutable.
 ///

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.discovery;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.container.Share;
+import warren.control.text.NameHash;
+
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.Readiness;
-import warren.agent.machine.container.Share;
-import warren.agent.naming.names.ServiceId;
-import warren.control.text.NameHash;
 
 /// A valid [Description] as bytes, which need far less memory than its strings. Immutable.
 public final class EncodedDescription {

@@ -1,31 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
-import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.device.Device;
 import warren.agent.membership.map.LocalState;
 import warren.cluster.node.NamedAddress;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
 /// The names by which access rules admit containers and devices, in the form that gossip carries.
 public final class ClientNames {
     private ClientNames() {}
 
-    /// The names that an entry of a container's rule stands for. As in DNS, `web.backend` also
-    /// means `web` if the container's network is called `backend`.
-    public static List<String> of(AccessRule.Entry entry, Container target) {
-        String name = entry.name();
-        String suffix = "." + NamedAddress.ofTitle(target.names().network());
-        Stream<String> names =
-                name.endsWith(suffix)
-                        ? Stream.of(name, name.substring(0, name.length() - suffix.length()))
-                        : Stream.of(name);
-        return names.map(NameEncoding::key).toList();
+    public static String key(String name) {
+        return NameEncoding.key(name);
     }
 
     public static List<String> of(ContainerNames names) {

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.Container;
+import warren.agent.machine.device.Device;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,13 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.device.Device;
-import warren.agent.machine.kernel.NodeNetwork;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.OverlayNetwork;
-import warren.net.IpAddress;
 
 /// This node's containers and devices, and the names that it publishes for them. Immutable.
 ///
@@ -39,11 +41,13 @@ record LocalNames(
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /// @param self the node's name and overlay address; null while it has none
+
     LocalNames next(
             OverlayNetwork overlay,
             Collection<Container> attached,
             List<Device> admitted,
             @Nullable NamedAddress self,
+            OwnMarkers markers,
             long nowNanos) {
         Map<IpAddress, Container> byAddress = new HashMap<>();
         Map<IpAddress, List<NamedAddress>> named = new HashMap<>();
@@ -83,6 +87,7 @@ record LocalNames(
         // Last, so that they are left out before containers if gossip cannot carry all names.
         admitted.forEach(
                 it -> names.add(new NamedAddress(NamedAddress.ofTitle(it.name()), it.address())));
+        markers.unaddressed().forEach(it -> names.add(new NamedAddress(it, NameEncoding.NOWHERE)));
         names.sort(Comparator.comparing(NameEncoding::omissionOrder));
         return new LocalNames(
                 byAddress,

@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
@@ -16,6 +10,15 @@ import warren.agent.machine.container.Readiness;
 import warren.agent.machine.dns.DnsQuery;
 import warren.cluster.node.NamedAddress;
 import warren.control.text.NameHash;
+import warren.net.IpAddress;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// How a container's names are published.
 ///
@@ -50,6 +53,10 @@ final class NameEncoding {
     static final String PROTECTED = "rule" + RESERVED;
     /// Marks a container whose only name is that of its node.
     static final String NOT_THE_NODE = "container" + RESERVED;
+
+    /// The address of the names that describe a node's stopped containers too. No node owns it, so
+    /// version 0.3.0 ignores those names.
+    static final IpAddress NOWHERE = IpAddress.v4(0);
 
     private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}");
 
@@ -102,9 +109,12 @@ final class NameEncoding {
     /// When a node has more names than gossip carries, it omits those with the highest number.
     static int omissionOrder(NamedAddress name) {
         if (name.name().equals(HEALTHY)) {
-            return 3;
+            return 4;
         }
         if (SHORT_ID.matcher(name.name()).matches()) {
+            return 3;
+        }
+        if (ServiceMarker.isReservation(name.name())) {
             return 2;
         }
         return ShareMarker.isMarker(name.name()) ? 1 : 0;

@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.membership.map.NetworkMap;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.net.IpAddress;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,14 +24,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.Readiness;
-import warren.agent.membership.map.NetworkMap;
-import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.Member;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
-import warren.net.IpAddress;
 
 /// The names of all containers and nodes in the cluster, indexed so that a query visits only the
 /// nodes that publish its name. Thread-safe.
@@ -65,7 +68,6 @@ final class NameTable {
     /// By [NameEncoding#key]. `db.main` is also listed under `.main`.
     private final Map<String, List<Entry>> index = new HashMap<>();
 
-    private final OwnServices ownServices = new OwnServices();
     private NetworkMap map;
     private List<NamedAddress> own = List.of();
     private Map<NodeId, List<NamedAddress>> others = Map.of();
@@ -86,9 +88,7 @@ final class NameTable {
         if (same) {
             return;
         }
-        if (nextOwn != own) {
-            ownServices.retain(nextOwn);
-        }
+
         own = nextOwn;
         others = nextOthers;
         Set<NodeId> gone = new HashSet<>(nodes.keySet());
@@ -163,17 +163,11 @@ final class NameTable {
         if (entries.isEmpty()) {
             return List.of();
         }
-        Predicate<ServiceId> isRunning =
-                service ->
-                        entries.stream()
-                                .anyMatch(
-                                        it ->
-                                                counts(it, client.matches())
-                                                        && service.equals(it.service()));
-        ServiceId own = ownServices.limitedTo(name, client.names(), client.address(), isRunning);
-        if (own == null) {
+        String project = client.names().project().name();
+        if (!hasService(project, name)) {
             return toReplicas(entries, name, client.matches(), withNodes);
         }
+        ServiceId own = ServiceId.hashed(project, name);
 
         return toReplicas(
                 entries.stream().filter(it -> !own.isNamesakeOf(it.service())).toList(),
@@ -251,14 +245,36 @@ final class NameTable {
     synchronized boolean isInOtherProject(IpAddress address, String project) {
         Node owner = ownerOf(address);
         String theirs = owner == null ? "" : owner.serviceOf(address).project();
-        return !project.isEmpty()
-                && !theirs.isEmpty()
-                && !theirs.equals(ServiceMarker.hash(project));
+        return !project.isEmpty() && !theirs.isEmpty() && !theirs.equals(ServiceId.hash(project));
     }
 
     /// The Compose service of the container with this address; null if it has none.
-    synchronized @Nullable String serviceOf(IpAddress address) {
+    synchronized @Nullable String serviceNameOf(IpAddress address) {
         return at(address).serviceName();
+    }
+
+    synchronized @Nullable String projectNameOf(IpAddress address) {
+        return at(address).projectName();
+    }
+
+    /// See [ServiceDirectory#serviceOf].
+    synchronized @Nullable ServiceId serviceOf(NamedAddress client) {
+        Node owner = ownerOf(client.address());
+        return owner != null && owner.at(client.address()).names().contains(client.name())
+                ? owner.serviceOf(client.address())
+                : null;
+    }
+
+    /// See [ServiceDirectory#hasService]. A node on 0.3.0 publishes only its running containers.
+    synchronized boolean hasService(String project, String service) {
+        ServiceId wanted = ServiceId.hashed(project, service);
+        return !wanted.equals(ServiceId.NONE)
+                && (index.containsKey(ServiceMarker.reservation(wanted))
+                        || entries(NameEncoding.key(service)).stream()
+                                .anyMatch(
+                                        it ->
+                                                wanted.equals(it.service())
+                                                        && counts(it, _ -> true)));
     }
 
     /// What the owner of this address publishes for it.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.List;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
+
+import java.util.List;
 
 /// Looks up names as one DNS client would, for diagnostics. Thread-safe.
 public record NameView(NameTable table, Scope scope) {
@@ -31,6 +32,17 @@ public record NameView(NameTable table, Scope scope) {
     /// while another project's service has the same name.
     public boolean isReserved(String name) {
         return Zone.isReserved(NamedAddress.ofTitle(name), table, scope);
+    }
+
+    /// The containers that the name would lead to if the client's Compose project had no service of
+    /// that name.
+    public List<IpAddress> hiddenByProject(String name) {
+        List<IpAddress> seen = replicas(name);
+        return Zone.containers(
+                        NamedAddress.ofTitle(name), table, scope.withoutProject(), Selection.EVERY)
+                .stream()
+                .filter(it -> !seen.contains(it))
+                .toList();
     }
 
     /// Whether only a suffix such as `.all` gives the name replicas, which DNS finds only with the

@@ -1,21 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.config.Settings;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.dns.DnsHandler;
 import warren.agent.machine.dns.DnsHeader;
@@ -45,9 +37,21 @@ import warren.control.Routes;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
 /// Service discovery: publishes the names of this node's containers and resolves names for them.
 /// [#serve] runs on the reconcile loop; the other methods are thread-safe.
-public final class Names implements AutoCloseable, Feature {
+public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     private static final Metric DNS_QUERIES_TOTAL =
             Metric.of(
                     "warren_dns_queries_total",
@@ -74,6 +78,10 @@ public final class Names implements AutoCloseable, Feature {
 
     private volatile LocalNames local = LocalNames.NONE;
     private final NameTable table;
+
+    /// Guarded by `this`.
+    private final ReservedServices services;
+
     private final BiFunction<Container, IpAddress, CompletableFuture<?>> admission;
 
     /// @param admission completes once the access rule at an address is in force for a container
@@ -84,6 +92,7 @@ public final class Names implements AutoCloseable, Feature {
         this.map = core.map();
         this.table = new NameTable(map.get());
         this.gossip = core.gossip();
+        this.services = new ReservedServices(core.files().directory());
         Zone zone = new Zone(core.cluster(), core.config().get(Settings.DNS_IPV6), new Random());
         var resolver = new Resolver(zone, directory, Resolver.MAX_DELAY);
         this.stable =
@@ -149,10 +158,20 @@ public final class Names implements AutoCloseable, Feature {
                                 .toList(),
                         now.local().admittedDevices(),
                         self,
+                        new OwnMarkers(List.copyOf(services.markers())),
                         host.nanoTime());
         local = next;
         gossip.names().publish(next.published()); // each time, because a busy loop may drop it
         stable.wake();
+    }
+
+    /// Notes what exists in Docker, and returns whether this node's names have changed.
+    public synchronized boolean setContents(EngineContents contents) {
+        boolean changed = services.update(contents);
+        if (changed) {
+            publish();
+        }
+        return changed;
     }
 
     /// Publishes the map's containers and answers their queries. Their links must be configured.
@@ -228,6 +247,16 @@ public final class Names implements AutoCloseable, Feature {
         return directory.table().all(key, network::equals);
     }
 
+    @Override
+    public boolean hasService(String project, String service) {
+        return directory.table().hasService(project, service);
+    }
+
+    @Override
+    public @Nullable ServiceId serviceOf(NamedAddress client) {
+        return directory.table().serviceOf(client);
+    }
+
     /// The containers of all nodes that have an access rule.
     public List<IpAddress> withRules() {
         return directory.table().all(NameEncoding.PROTECTED, _ -> true);
@@ -243,8 +272,19 @@ public final class Names implements AutoCloseable, Feature {
     }
 
     /// The Compose service of the container with this address; null if it has none.
-    public @Nullable String serviceOf(IpAddress address) {
-        return directory.table().serviceOf(address);
+    public @Nullable String serviceNameOf(IpAddress address) {
+        return directory.table().serviceNameOf(address);
+    }
+
+    /// The Compose project of the container with this address; null if its name does not show the
+    /// project.
+    public @Nullable String projectNameOf(IpAddress address) {
+        return directory.table().projectNameOf(address);
+    }
+
+    /// Whether the container with this address belongs to a Compose project other than this one.
+    public boolean isInOtherProject(IpAddress address, String project) {
+        return directory.table().isInOtherProject(address, project);
     }
 
     /// The name for which a container on this node has a stable address; null if there is none.

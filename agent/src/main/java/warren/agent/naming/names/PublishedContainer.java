@@ -5,15 +5,19 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.container.Share;
+import warren.cluster.node.NamedAddress;
+import warren.net.IpAddress;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.Readiness;
-import warren.agent.machine.container.Share;
-import warren.cluster.node.NamedAddress;
-import warren.net.IpAddress;
+import java.util.stream.IntStream;
 
 /// What a node publishes for one address, decoded from the names that [NameEncoding] gives it. The
 /// names can arrive separately, so any of them may be missing. Immutable.
@@ -79,7 +83,18 @@ public record PublishedContainer(IpAddress address, List<String> names) {
     @Nullable String serviceName() {
         String hash = service().name();
         return names.stream()
-                .filter(it -> ServiceMarker.hash(it).equals(hash))
+                .filter(it -> ServiceId.hash(it).equals(hash))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// The Compose project, if the container's name starts with it; otherwise null.
+    @Nullable String projectName() {
+        String title = Objects.requireNonNullElse(title(), "");
+        String hash = service().project();
+        return IntStream.range(1, title.length())
+                .mapToObj(end -> title.substring(0, end))
+                .filter(it -> ServiceId.hash(it).equals(hash))
                 .findFirst()
                 .orElse(null);
     }

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.device.Device;
@@ -15,6 +11,12 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// What one DNS client can see. Immutable.
 ///
@@ -94,7 +96,7 @@ record Scope(List<Network> networks, boolean hasIpv6) {
 
     /// Whether some names lead only to the client's own Compose project.
     boolean hasProject() {
-        return networks.stream().anyMatch(it -> it.names.project().isOnBridge());
+        return networks.stream().anyMatch(it -> !it.names.project().name().isEmpty());
     }
 
     /// What any other container on the same networks can see.

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ServiceId;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.ComposeProject;
-import warren.control.text.NameHash;
 
 /// Tells other nodes the Compose project and service of a container.
 ///
@@ -18,7 +20,8 @@ import warren.control.text.NameHash;
 /// hash of each part.
 final class ServiceMarker {
     private static final String SUFFIX = ".p" + NameEncoding.RESERVED;
-    private static final ServiceId NONE = new ServiceId("", "");
+
+    private static final String RESERVATION = ".r" + NameEncoding.RESERVED;
     private static final String NO_SERVICE = "none" + SUFFIX;
     private static final Pattern MARKER =
             Pattern.compile("([0-9a-f]{8})-([0-9a-f]{8})" + Pattern.quote(SUFFIX));
@@ -26,25 +29,13 @@ final class ServiceMarker {
 
     private ServiceMarker() {}
 
-    /// A service in the form that [#read] returns.
-    static ServiceId hashed(String project, String service) {
-        return project.isEmpty() || service.isEmpty()
-                ? NONE
-                : new ServiceId(hash(project), hash(service));
-    }
-
-    /// The form in which [#read] returns the name of a project or service.
-    static String hash(String name) {
-        return NameHash.of(name, 4);
-    }
-
     /// Null if the container's other names suffice.
     static @Nullable String encode(ComposeProject project, List<String> names) {
-        ServiceId actual = hashed(project.name(), project.service());
+        ServiceId actual = ServiceId.hashed(project.name(), project.service());
         if (actual.equals(read(names))) {
             return null;
         }
-        return actual.equals(NONE) ? NO_SERVICE : actual.project() + "-" + actual.name() + SUFFIX;
+        return actual.equals(ServiceId.NONE) ? NO_SERVICE : text(actual) + SUFFIX;
     }
 
     /// @param names all that a node publishes for one address
@@ -52,18 +43,36 @@ final class ServiceMarker {
         for (String name : names) {
             if (name.endsWith(SUFFIX)) {
                 Matcher parts = MARKER.matcher(name);
-                return parts.matches() ? new ServiceId(parts.group(1), parts.group(2)) : NONE;
+                return parts.matches()
+                        ? new ServiceId(parts.group(1), parts.group(2))
+                        : ServiceId.NONE;
             }
         }
         Matcher title = NUMBERED.matcher(Objects.requireNonNullElse(NameEncoding.title(names), ""));
         if (!title.matches()) {
-            return NONE;
+            return ServiceId.NONE;
         }
         String stem = title.group(1);
         return names.stream()
                 .filter(it -> stem.endsWith("-" + it) || stem.endsWith("_" + it))
                 .max(Comparator.comparing(String::length))
-                .map(it -> hashed(stem.substring(0, stem.length() - it.length() - 1), it))
-                .orElse(NONE);
+                .map(it -> ServiceId.hashed(stem.substring(0, stem.length() - it.length() - 1), it))
+                .orElse(ServiceId.NONE);
+    }
+
+    /// The name by which a node says that it has a container of a service, whether or not that
+    /// container runs.
+    ///
+    /// @param service see [ServiceId#hashed]
+    static String reservation(ServiceId service) {
+        return text(service) + RESERVATION;
+    }
+
+    static boolean isReservation(String name) {
+        return name.endsWith(RESERVATION);
+    }
+
+    private static String text(ServiceId service) {
+        return service.project() + "-" + service.name();
     }
 }

@@ -2,16 +2,23 @@
 package warren.agent.engine.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.ComposeProject;
-import warren.agent.machine.container.ContainerNames;
-import warren.agent.machine.container.Readiness;
 
 class DockerInventoryTest {
     private static final String A = DockerPlugin.key("a");
@@ -101,35 +108,48 @@ class DockerInventoryTest {
         assertEquals(List.of("new"), names().values().stream().map(ContainerNames::title).toList());
     }
 
-    private void service(String id, String name, String networks) {
+    /// @param labels besides those of the project and the service
+    private void service(String id, String service, String labels, String alias) {
         docker.answers.put(
                 "/containers/" + id + "/json",
                 """
-    {"Name":"/one-%1$s-1","State":{"StartedAt":"0001-01-01T00:00:00Z"},"NetworkSettings":{"Networks":{%2$s}},
-     "Config":{"Labels":{"com.docker.compose.project":"one","com.docker.compose.service":"%1$s","com.docker.compose.oneoff":"False"}}}"""
-                        .formatted(name, networks));
+                {"Name":"/%1$s","State":{"Running":true},
+                 "NetworkSettings":{"Networks":{"warren":{"EndpointID":"%1$s","Aliases":["%2$s","%4$s"]}}},
+                 "Config":{"Labels":{"com.docker.compose.project":"one","com.docker.compose.service":"%2$s"%3$s}}}"""
+                        .formatted(id, service, labels, alias));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+        ,"com.docker.compose.oneoff":"False"   | one-web-1 | READY    | web | true
+        ,"com.docker.compose.oneoff":"True"    | one-web-0 | READY    | web | false
+        ,"com.docker.compose.hook":"pre_start" | other     | STARTING | web | false
+        ''                                     | one-web-0 | STARTING | web | false
+        ''                                     | other     | READY    | ''  | false
+        """)
+    void aHookIsNeverReadyAndOnlyAReplicaReservesItsService(
+            String labels, String alias, Readiness readiness, String service, boolean reserves) {
+        service("a", "web", labels, alias);
+        inventory.resync(Set.of("a"));
+        completeLast();
+
+        assertEquals(readiness, names().get(A).availability().readiness());
+        assertEquals(new ComposeProject("one", service), names().get(A).project());
+        assertEquals(
+                reserves ? Set.of(ServiceId.hashed("one", "web")) : Set.of(),
+                inventory.contents().services());
     }
 
     @Test
-    void aCreatedServiceIsInspectedAgainWhenItsProjectStarts() {
-        service(
-                "a",
-                "app",
-                "\"warren\":{\"EndpointID\":\"a\"},\"one_default\":{\"EndpointID\":\"x\"}");
-        service("b", "cache", "\"warren\":{\"EndpointID\":\"\"}");
-        for (String id : List.of("a", "b")) {
-            inventory.apply(new DockerEvent("create", id, "", ""));
-            completeLast();
-        }
-        assertEquals(Set.of("app"), names().get(A).project().neighbours(), "no common bridge yet");
-        service(
-                "b",
-                "cache",
-                "\"warren\":{\"EndpointID\":\"\"},\"one_default\":{\"EndpointID\":\"\"}");
-        inventory.apply(new DockerEvent("start", "a", "", ""));
-        while (!requests.isEmpty()) {
-            completeLast();
-        }
-        assertEquals(Set.of("app", "cache"), names().get(A).project().neighbours());
+    void theContentsAreIncompleteWhileAContainerIsUnknown() {
+        container("a", "web", "");
+        assertFalse(inventory.contents().isComplete(), "Docker has not listed its containers");
+        inventory.resync(Set.of("a"));
+        assertFalse(inventory.contents().isComplete(), "the container is not inspected");
+        completeLast();
+        assertTrue(inventory.contents().isComplete());
     }
 }

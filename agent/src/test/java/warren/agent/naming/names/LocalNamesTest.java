@@ -3,11 +3,8 @@ package warren.agent.naming.names;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
+
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.Container;
@@ -16,12 +13,18 @@ import warren.agent.machine.container.Readiness;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
 
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
 final class LocalNamesTest {
     @Test
     void healthMarkersAreOmittedFirstAndAreNotMissed() {
         List<Container> containers =
                 List.of(healthy("web", "10.100.0.2"), healthy("db", "10.100.0.3"));
-        LocalNames local = LocalNames.NONE.next(null, containers, List.of(), null, 0);
+        LocalNames local =
+                LocalNames.NONE.next(null, containers, List.of(), null, OwnMarkers.NONE, 0);
         assertEquals(
                 List.of("web", "db", NameEncoding.HEALTHY, NameEncoding.HEALTHY),
                 local.published().stream().map(NamedAddress::name).toList());

@@ -5,8 +5,37 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import warren.agent.base.config.Settings.Ipv6Answers;
+import warren.agent.base.store.SavedNode;
+import warren.agent.base.store.TestNodes;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.dns.DnsHeader;
+import warren.agent.machine.dns.DnsQuery;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.TestMaps;
+import warren.cluster.node.Claim;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeRecord;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,31 +49,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.base.config.Settings.Ipv6Answers;
-import warren.agent.base.store.SavedNode;
-import warren.agent.base.store.TestNodes;
-import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.ComposeProject;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.ContainerNames;
-import warren.agent.machine.container.Readiness;
-import warren.agent.machine.dns.DnsHeader;
-import warren.agent.machine.dns.DnsQuery;
-import warren.agent.membership.map.NetworkMap;
-import warren.agent.membership.map.TestMaps;
-import warren.cluster.node.Claim;
-import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeAddress;
-import warren.cluster.node.NodeRecord;
-import warren.net.IpAddress;
-import warren.net.IpPrefix;
 
 /// From containers to responses, on node `self` (10.100.0.x) with one peer (10.100.1.x).
 class ResolverTest implements Resolver.Directory {
@@ -78,6 +82,7 @@ class ResolverTest implements Resolver.Directory {
     private final NodeRecord peer =
             record("peer.example.com", 2, "10.100.1.0/26", "10.100.200.64/28");
     private final Random random = new Random(Long.getLong("warren.seed", 1));
+    private final List<String> reserved = new ArrayList<>();
     private MemberState peerState = MemberState.ALIVE;
     private Ipv6Answers ipv6 = Ipv6Answers.AUTO;
     private Duration maxDelay = Duration.ofMinutes(1);
@@ -133,6 +138,7 @@ class ResolverTest implements Resolver.Directory {
                 here,
                 List.of(),
                 new NamedAddress("self", IpAddress.parse("10.100.0.1")),
+                OwnMarkers.NONE,
                 0);
     }
 
@@ -146,6 +152,7 @@ class ResolverTest implements Resolver.Directory {
                         there,
                         List.of(),
                         new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
+                        new OwnMarkers(reserved),
                         0);
         NetworkMap map = TestMaps.of(self, member);
         NameTable table = new NameTable(map);
@@ -449,7 +456,8 @@ class ResolverTest implements Resolver.Directory {
     void stopsWaitingForAContainerThatIsNeverNamed() {
         List<Container> stuck = List.of(unnamed(APP));
         LocalNames first =
-                LocalNames.NONE.next(TestNodes.DESCRIPTOR.network(), stuck, List.of(), null, 0);
+                LocalNames.NONE.next(
+                        TestNodes.DESCRIPTOR.network(), stuck, List.of(), null, OwnMarkers.NONE, 0);
         assertEquals(2, first.published().size());
         assertEquals(
                 List.of(),
@@ -458,6 +466,7 @@ class ResolverTest implements Resolver.Directory {
                                 stuck,
                                 List.of(),
                                 null,
+                                OwnMarkers.NONE,
                                 TimeUnit.MINUTES.toNanos(1))
                         .published());
     }
@@ -489,7 +498,8 @@ class ResolverTest implements Resolver.Directory {
     })
     void aServiceOfTheClientsProjectHidesOnlyItsNamesakes(
             String title, String project, String service, boolean visible) {
-        setClient("one", Set.of("cache"), Set.of(), true);
+        setClient("one");
+        reserved.add(ServiceMarker.reservation(ServiceId.hashed("one", "cache")));
         there.set(0, composed("10.100.1.2", title, "cache", replicaOf(project, service)));
         for (String name :
                 List.of(
@@ -503,19 +513,12 @@ class ResolverTest implements Resolver.Directory {
     }
 
     /// Makes the client the service `app` of a Compose project.
-    private void setClient(
-            String project, Set<String> neighbours, Set<String> distant, boolean isOnBridge) {
-        here.set(
-                0,
-                composed(
-                        APP,
-                        project + "-app-1",
-                        "app",
-                        new ComposeProject(project, "app", neighbours, distant, isOnBridge)));
+    private void setClient(String project) {
+        here.set(0, composed(APP, project + "-app-1", "app", replicaOf(project, "app")));
     }
 
     private static ComposeProject replicaOf(String project, String service) {
-        return new ComposeProject(project, service, Set.of(), Set.of(), false);
+        return new ComposeProject(project, service);
     }
 
     /// Nodes of all later releases must read these names.
@@ -524,12 +527,16 @@ class ResolverTest implements Resolver.Directory {
         List<String> names = List.of("chosen-name", "cache");
         String marker = ServiceMarker.encode(replicaOf("one", "cache"), names);
         assertEquals("7692c3ad-5e1ecee0.p.w.invalid", marker);
-        assertEquals(ServiceMarker.hashed("one", "cache"), ServiceMarker.read(List.of(marker)));
+        assertEquals(
+                "7692c3ad-5e1ecee0.r.w.invalid",
+                ServiceMarker.reservation(ServiceId.hashed("one", "cache")));
+        assertEquals(ServiceId.hashed("one", "cache"), ServiceMarker.read(List.of(marker)));
     }
 
     @Test
     void aStableAddressStaysWithinTheClientsProject() {
-        setClient("one", Set.of("cache"), Set.of(), true);
+        setClient("one");
+        reserved.add(ServiceMarker.reservation(ServiceId.hashed("one", "cache")));
         there.set(0, composed("10.100.1.2", "two-cache-1", "cache", replicaOf("two", "cache")));
         var services = new StableServices(this, () -> {});
         assertEquals(List.of(), services.find(List.of(IpAddress.parse(APP)), "cache").selected());
@@ -567,17 +574,11 @@ class ResolverTest implements Resolver.Directory {
                 services.find(client, "cache").selected());
     }
 
-    /// The client's own project has `cache` only on another host, if at all.
+    /// The project `one` has only a running `cache` on another node, as a node on 0.3.0 shows it.
     @ParameterizedTest
-    @CsvSource({
-        "one, other, 10.100.1.2",
-        "three, other, 10.100.1.2 10.100.1.9", // its project has no such service
-        "one, cache, 10.100.1.2 10.100.1.9", // a local replica shares no bridge with it
-        "one, , 10.100.1.2 10.100.1.9" // it is on no bridge
-    })
-    void aServiceOfTheClientsProjectOnAnotherHostComesFirst(
-            String project, String distant, String expected) {
-        setClient(project, Set.of(), distant == null ? Set.of() : Set.of(distant), distant != null);
+    @CsvSource({"one, 10.100.1.2", "three, 10.100.1.2 10.100.1.9"})
+    void aServiceOfTheClientsProjectOnAnotherHostComesFirst(String project, String expected) {
+        setClient(project);
         there.clear();
         there.add(composed("10.100.1.2", "one-cache-1", "cache", replicaOf("one", "cache")));
         there.add(composed("10.100.1.9", "two-cache-1", "cache", replicaOf("two", "cache")));
@@ -588,6 +589,6 @@ class ResolverTest implements Resolver.Directory {
     @CsvSource({"shop-web-2, shop, web", "chosen-name, shop, web", "shop-web-2, '', "})
     void theServiceOfAContainerIsKnownOnOtherNodes(String title, String project, String expected) {
         there.set(0, composed("10.100.1.2", title, "web", replicaOf(project, "web")));
-        assertEquals(expected, table().serviceOf(IpAddress.parse("10.100.1.2")));
+        assertEquals(expected, table().serviceNameOf(IpAddress.parse("10.100.1.2")));
     }
 }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.observe;
 
-import java.nio.file.Path;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.problem.FirewallText;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.why.resolve.Connection;
@@ -18,6 +17,9 @@ import warren.control.Remedy;
 import warren.control.text.RuleText;
 import warren.control.text.ShellText;
 import warren.net.IpAddress;
+
+import java.nio.file.Path;
+import java.util.StringJoiner;
 
 /// The text of the problems that `warren why` finds between two ends. Pure.
 public final class ConnectionProblems {
@@ -48,6 +50,29 @@ public final class ConnectionProblems {
                                 "warren why CONTAINER "
                                         + ShellText.quote(target + Connection.portSuffix(ports)))
                 : denied.fix(change + ", and recreate " + target);
+    }
+
+    /// For a client whose Compose service has the name of a service in the target's own project.
+    ///
+    /// @param entry the name by which a rule admits the client nevertheless
+    public static Diagnosis deniedToOtherProject(
+            String target,
+            AccessRule rule,
+            String client,
+            Ports ports,
+            String service,
+            String entry) {
+        return refusal(target, rule, client, ports)
+                .because(
+                        "in the rule, %s means the service of %s's own Compose project, and %s belongs to another project"
+                                .formatted(service, target, client))
+                .fix("let " + client + " use a service of its own project")
+                .fix(
+                        "only if both projects are meant to use %s, add \"%s\" to the rule (%s), and recreate %1$s"
+                                .formatted(
+                                        target,
+                                        entry + Connection.portSuffix(ports),
+                                        AccessRule.OPTION));
     }
 
     public static Diagnosis unconfirmed(

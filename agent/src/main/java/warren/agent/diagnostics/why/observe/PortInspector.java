@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.observe;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.problem.CheckResult;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.machine.container.AccessRule;
@@ -17,11 +14,17 @@ import warren.agent.machine.host.Host;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.Admissions;
-import warren.agent.naming.access.Client;
+import warren.agent.naming.access.ClientSelector;
 import warren.agent.naming.names.Names;
 import warren.cluster.node.NodeAddress;
+import warren.control.Diagnosis;
 import warren.control.PortReport;
 import warren.net.IpAddress;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 /// Finds out whether this node's rules admit a connection, and whether anything listens for it.
 /// Thread-safe.
@@ -160,30 +163,44 @@ public record PortInspector(
                 source != null
                         && rule.entries().stream()
                                 .filter(it -> it.ports().overlaps(ports))
-                                .flatMap(
+                                .filter(it -> !it.isForAnyone())
+                                .map(
                                         it ->
-                                                Client.of(
+                                                ClientSelector.of(
                                                         it,
                                                         container,
-                                                        map.get().cluster().network())
-                                                        .stream())
-                                .anyMatch(
-                                        it ->
-                                                names.clients(it.key(), it.network())
-                                                        .contains(source));
+                                                        map.get().cluster().network()))
+                                .flatMap(it -> it.find(names).stream())
+                                .anyMatch(it -> it.address().equals(source));
+        if (listed) {
+            return CheckResult.failed(
+                    ABOUT,
+                    ConnectionProblems.unconfirmed(name, rule, who, ports, map.get().own().name()));
+        }
         return CheckResult.failed(
                 ABOUT,
-                listed
-                        ? ConnectionProblems.unconfirmed(
-                                name, rule, who, ports, map.get().own().name())
-                        : ConnectionProblems.denied(
-                                name,
-                                rule,
-                                who,
-                                ports,
-                                source == null
-                                        ? null
-                                        : Objects.requireNonNullElse(
-                                                names.serviceOf(source), who)));
+                source == null
+                        ? ConnectionProblems.denied(name, rule, who, ports, null)
+                        : denied(container, rule, who, source, ports));
+    }
+
+    private Diagnosis denied(
+            Container container, AccessRule rule, String who, IpAddress source, Ports ports) {
+        String service = names.serviceNameOf(source);
+        String project = container.names().project().name();
+        if (service == null
+                || !names.hasService(project, service)
+                || !names.isInOtherProject(source, project)) {
+            return ConnectionProblems.denied(
+                    container.title(), rule, who, ports, Objects.requireNonNullElse(service, who));
+        }
+        String other = names.projectNameOf(source);
+        return ConnectionProblems.deniedToOtherProject(
+                container.title(),
+                rule,
+                who,
+                ports,
+                service,
+                other == null ? who : service + "." + other);
     }
 }

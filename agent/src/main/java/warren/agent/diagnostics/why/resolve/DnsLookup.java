@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.resolve;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.naming.names.NameView;
 import warren.agent.naming.names.Names;
@@ -13,6 +12,9 @@ import warren.control.RefusedException;
 import warren.control.text.NameList;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /// Finds what DNS gives a container for a name, and explains names that cannot work. Thread-safe.
 record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner) {
@@ -32,6 +34,10 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
                                         .formatted(source.name(), service.baseName()))
                         .because("another project's service has the same name")
                         .fix("start the service in the project of " + source.name())
+                        .fix(
+                                "if the project should use the other service, remove its own containers of "
+                                        + service.baseName()
+                                        + " on all nodes")
                         .fix(
                                 "if both are replicas of one service that stores no data, give the projects the same name")
                         .refusal();
@@ -67,6 +73,15 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
                         .toList();
         if (!foreign.isEmpty()) {
             notes.add("the name leads to another Compose project: " + NameList.of(foreign, 5));
+        }
+        List<String> hidden =
+                targets.replicasAt(view.hiddenByProject(name), name).stream()
+                        .map(Target::title)
+                        .toList();
+        if (!hidden.isEmpty()) {
+            notes.add(
+                    "the Compose project of %s has its own service %s, which hides %s"
+                            .formatted(source.name(), service.baseName(), NameList.of(hidden, 5)));
         }
         if (!unused.isEmpty()) {
             notes.add(
