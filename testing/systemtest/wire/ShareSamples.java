@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static warren.agent.AgentSamples.print;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.agent.naming.discovery.Description;
 import warren.agent.naming.discovery.Description.Port;
@@ -21,6 +18,12 @@ import warren.agent.naming.discovery.EncodedDescription;
 import warren.agent.naming.discovery.ShareLabel;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /// A shared container's description, the datagrams that fetch it, and its names in each state.
 public final class ShareSamples {
@@ -51,9 +54,17 @@ public final class ShareSamples {
             var project = ComposeProject.NONE;
             var names =
                     new ContainerNames(
-                            "web", List.of(), "", availability, Map.of(), Set.of(), project);
+                            "web",
+                            List.of(),
+                            "",
+                            availability,
+                            Map.of(),
+                            Set.of(),
+                            project,
+                            DataSet.NONE);
             var container = new Container("id", names, Path.of("/"), null, address, "eth0");
-            var published = NameEncoding.encode(container).stream().map(NamedAddress::name);
+            var published =
+                    NameEncoding.encode(container, Set.of()).stream().map(NamedAddress::name);
             print("names-" + state, String.join(" ", published.toList()).getBytes(US_ASCII));
         }
     }

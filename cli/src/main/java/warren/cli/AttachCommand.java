@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+import warren.control.AgentClient;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
+import warren.control.DataAttachRequest;
 import warren.control.ProtectedAttachRequest;
 import warren.control.Routes;
 import warren.control.text.RuleText;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
 
 /// `warren attach`: gives a container an interface on the overlay network.
 final class AttachCommand {
@@ -30,12 +35,17 @@ final class AttachCommand {
                     "LIST",
                     "admit only these clients, as in 'web:5432, backup' (default: the whole network)");
 
+    private static final Option KEEPS_DATA =
+            Option.flag(
+                    "--keeps-data",
+                    "withhold the name if another set of data holds it, as for a database");
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "attach",
                     "attach a network namespace to the overlay network",
                     List.of("NAME"),
-                    List.of(NETNS, IP, IFNAME, ALLOW, Option.JSON),
+                    List.of(NETNS, IP, IFNAME, ALLOW, KEEPS_DATA, Option.JSON),
                     AttachCommand::run);
 
     private AttachCommand() {}
@@ -48,13 +58,7 @@ final class AttachCommand {
                         arguments.value(IP),
                         arguments.value(IFNAME));
         String allow = arguments.value(ALLOW);
-        Attachment attachment =
-                allow == null
-                        ? console.agent().call(Routes.ATTACH, request)
-                        : console.agent()
-                                .call(
-                                        Routes.ATTACH_PROTECTED,
-                                        new ProtectedAttachRequest(request, allow));
+        Attachment attachment = attach(console.agent(), request, allow, arguments.has(KEEPS_DATA));
         String warning = allow == null ? null : RuleText.wildcardWarning(allow);
         if (warning != null) {
             console.warn(warning);
@@ -70,5 +74,18 @@ final class AttachCommand {
         facts.add("mtu", String.valueOf(attachment.mtu()));
         facts.print(console.out());
         return Exit.DONE;
+    }
+
+    /// Each restriction has its own route, so that an older agent refuses the request instead of
+    /// ignoring the restriction.
+    private static Attachment attach(
+            AgentClient agent, AttachRequest request, @Nullable String allow, boolean keepsData)
+            throws IOException {
+        if (keepsData) {
+            return agent.call(Routes.ATTACH_WITH_DATA, new DataAttachRequest(request, allow));
+        }
+        return allow == null
+                ? agent.call(Routes.ATTACH, request)
+                : agent.call(Routes.ATTACH_PROTECTED, new ProtectedAttachRequest(request, allow));
     }
 }

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.control.BuildInfo;
+import warren.control.RefusedException;
+import warren.control.ReportText;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import warren.control.BuildInfo;
-import warren.control.RefusedException;
-import warren.control.ReportText;
 
 /// The command table, with the shared lookup, error handling and exit codes.
 ///
@@ -52,6 +54,7 @@ final class Commands {
                             DockerCommand.COMMAND,
                             NetworkCommand.COMMAND,
                             CniCommand.COMMAND,
+                            PromoteCommand.COMMAND,
                             AttachCommand.COMMAND,
                             DetachCommand.COMMAND,
                             DeviceCommand.COMMAND),

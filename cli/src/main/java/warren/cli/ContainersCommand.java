@@ -1,6 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import warren.control.AgentClient;
+import warren.control.ClusterContainer;
+import warren.control.ContainerRule;
+import warren.control.Message;
+import warren.control.Routes;
+import warren.control.SharedContainer;
+import warren.control.text.Printable;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,17 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
-import warren.control.AgentClient;
-import warren.control.ClusterContainer;
-import warren.control.ContainerRule;
-import warren.control.Message;
-import warren.control.Routes;
-import warren.control.SharedContainer;
-import warren.control.text.Printable;
 
 /// `warren containers`: the containers of all nodes.
 final class ContainersCommand {
@@ -93,6 +96,12 @@ final class ContainersCommand {
         columns.put("NETWORK", it -> it.container.network());
         columns.put("ADDRESS", it -> it.container.address());
         columns.put("STATE", it -> it.container.stateText());
+        if (rows.stream().anyMatch(it -> !aliases(it.container).isEmpty())) {
+            columns.put("ALIASES", it -> aliases(it.container));
+        }
+        if (rows.stream().anyMatch(it -> !it.container.withheld().isEmpty())) {
+            columns.put("WITHHELD", it -> String.join(",", it.container.withheld()));
+        }
         if (rows.stream().anyMatch(it -> it.rule != null)) {
             columns.put("ALLOW", it -> Objects.requireNonNullElse(it.rule, "*"));
         }
@@ -108,6 +117,13 @@ final class ContainersCommand {
                             .toArray(String[]::new));
         }
         return table;
+    }
+
+    /// The further names that lead to a container, without its short ID.
+    private static String aliases(ClusterContainer container) {
+        return container.names().stream()
+                .filter(it -> !it.equalsIgnoreCase(container.name()) && !it.matches("[0-9a-f]{12}"))
+                .collect(Collectors.joining(","));
     }
 
     /// Just "yes" if this node does not know the prefixes.

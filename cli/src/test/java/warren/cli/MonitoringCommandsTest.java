@@ -1,20 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import org.junit.jupiter.api.Test;
+
 import warren.control.ClusterContainer;
 import warren.control.ContainerRule;
 import warren.control.Diagnosis;
 import warren.control.Message;
 import warren.control.Status;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 final class MonitoringCommandsTest extends FakeAgentFixture {
 
@@ -65,7 +68,9 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
                                         "10.100.192.2",
                                         "running",
                                         "ready",
-                                        false))));
+                                        false,
+                                        List.of(),
+                                        List.of()))));
         assertEquals(
                 "CONTAINER  NODE  NETWORK  ADDRESS       STATE\ndb         b     shop     10.100.192.2  running\n",
                 run(Exit.DONE, "containers"));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
+import java.util.List;
+
 /// A container on any node, as `warren containers` shows it. One on several networks appears once
 /// for each.
 ///
@@ -11,6 +13,8 @@ package warren.control;
 /// @param readiness the state by which DNS ranks the container: `ready`, `starting`, `unhealthy`,
 ///     `paused`, `stopping`, or `unknown` if its node is dead
 /// @param passesHealthCheck whether the container is ready and is known to have a health check
+/// @param names the short names that lead to the container
+/// @param withheld the names that do not lead to it, because it keeps data and does not hold them
 public record ClusterContainer(
         String name,
         String node,
@@ -19,7 +23,9 @@ public record ClusterContainer(
         String address,
         String state,
         String readiness,
-        boolean passesHealthCheck)
+        boolean passesHealthCheck,
+        List<String> names,
+        List<String> withheld)
         implements Message {
     /// The most specific word for the container's state.
     public String stateText() {

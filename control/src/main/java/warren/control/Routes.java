@@ -6,11 +6,12 @@ import static warren.control.Route.Body.array;
 import static warren.control.Route.Body.object;
 import static warren.control.Route.Body.outcome;
 
+import warren.control.Route.Body;
+import warren.control.Route.Empty;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import warren.control.Route.Body;
-import warren.control.Route.Empty;
 
 /// Every JSON route of the agent's API; `docs/reference/api.md` describes them. An agent knows this
 /// list before it runs a node, so it can tell a premature request from an unknown route.
@@ -167,6 +168,8 @@ public final class Routes {
 
     public static final Route<Empty, List<ClusterContainer>> CONTAINERS =
             get("/v1/containers", array(ClusterContainer.class), QUICK);
+    public static final Route<PromoteRequest, Promotion> PROMOTE =
+            post("/v1/promote", object(PromoteRequest.class), object(Promotion.class), QUICK);
     public static final Route<Empty, List<SharedContainer>> SHARED =
             get("/v1/shared", array(SharedContainer.class), QUICK);
     public static final Route<AttachRequest, Attachment> ATTACH =
@@ -179,6 +182,12 @@ public final class Routes {
             post(
                     "/v1/attach/protected",
                     object(ProtectedAttachRequest.class),
+                    object(Attachment.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<DataAttachRequest, Attachment> ATTACH_WITH_DATA =
+            post(
+                    "/v1/attach/data",
+                    object(DataAttachRequest.class),
                     object(Attachment.class),
                     CHANGE_TIMEOUT);
     public static final Route<DetachRequest, Detachment> DETACH =

@@ -30,6 +30,7 @@ import warren.agent.membership.websocket.WebSocketService;
 import warren.agent.naming.access.AccessControl;
 import warren.agent.naming.access.AdmissionGate;
 import warren.agent.naming.access.GrantExchange;
+import warren.agent.naming.names.NamePublisher;
 import warren.agent.naming.names.Names;
 import warren.agent.naming.names.ServiceDirectory;
 import warren.agent.reconcile.Attachments;
@@ -110,7 +111,7 @@ final class DataPlane implements Feature {
         keyRotation = new KeyRotation(host, core.files(), gossip, notices::hasConfirmed, period);
 
         var gate = new AdmissionGate(host, map, core.socket(), access::inForce, this::services);
-        names = new Names(core, gate::await);
+        names = new Names(core, new NamePublisher(core), gate::await);
         grants = new GrantExchange(core, access, names, gate);
 
         trusted =
@@ -168,7 +169,7 @@ final class DataPlane implements Feature {
                 new Pass(
                         core, publisher, step, networks, access, firewall, peers, gateway,
                         fastPath);
-        return new Reconciler(core, pass, peers, gateway, grants);
+        return new Reconciler(core, pass, peers, gateway, grants, names.publisher());
     }
 
     @Override

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.config.AgentConfig;
 import warren.agent.base.config.Settings;
 import warren.agent.base.store.NodeFiles;
@@ -47,6 +45,10 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Creates the features of a running node. Only [JoinedNode], which starts and stops them, and
 /// the [Daemon] see this object.
@@ -153,6 +155,7 @@ final class NodeComponents {
                 cni,
                 new NamedNetworks(core, docker),
                 dataPlane.names,
+                dataPlane.names.publisher(),
                 discovery,
                 devices,
                 new AccessFeature(core.map(), core.filter(), dataPlane.grants),

@@ -11,6 +11,7 @@ import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerLink;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Containers;
+import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.container.Lease;
 import warren.agent.machine.host.Host;
@@ -34,7 +35,6 @@ import warren.control.AttachRequest;
 import warren.control.Attachment;
 import warren.control.Detachment;
 import warren.control.Diagnosis;
-import warren.control.ProtectedAttachRequest;
 import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.net.IpAddress;
@@ -95,29 +95,45 @@ public final class Attachments implements AddressPool, Feature {
 
     @Override
     public void register(Registry registry) {
-        registry.addRoute(Routes.ATTACH, request -> attach(request, null));
-        registry.addRoute(Routes.ATTACH_PROTECTED, this::attachProtected);
-        registry.addRoute(Routes.DETACH, request -> new Detachment(detach(request.name())));
+        registry.addRoute(Routes.ATTACH, request -> attach(request, null, DataSet.NONE));
+        registry.addRoute(
+                Routes.ATTACH_PROTECTED,
+                request -> attach(request.container(), request.allow(), DataSet.NONE));
+        registry.addRoute(
+                Routes.ATTACH_WITH_DATA,
+                request ->
+                        attach(
+                                request.container(),
+                                request.allow(),
+                                DataSet.ofName(request.container().name())));
+        registry.addRoute(Routes.DETACH, request -> remove(request.name()));
     }
 
-    private Attachment attachProtected(ProtectedAttachRequest request) throws IOException {
-        AccessRule rule;
+    private Detachment remove(String name) throws IOException {
+        boolean wasAttached = detach(name);
+        dns.publisher().removed(name);
+        return new Detachment(wasAttached);
+    }
+
+    private static @Nullable AccessRule rule(@Nullable String text) throws RefusedException {
         try {
-            rule = AccessRule.parse(request.allow());
+            return text == null ? null : AccessRule.parse(text);
         } catch (IllegalArgumentException e) {
             throw RefusedException.of(String.valueOf(e.getMessage()), null);
         }
-        return attach(request.container(), rule);
     }
 
     /// Attaches a container. Blocks if a new address claim must first reach the other nodes.
-    public Attachment attach(AttachRequest request, @Nullable AccessRule rule) throws IOException {
+    private Attachment attach(AttachRequest request, @Nullable String allow, DataSet data)
+            throws IOException {
+        AccessRule rule = rule(allow);
         IpPrefix wanted = wanted(request.address());
         Path netns = netns(request.netns());
         String ifname = interfaceName(request.ifname());
         String name = request.name();
-        IpAddress address = reserve(name, ContainerNames.of(name), netns, wanted);
-        Container container = connect(name, ContainerNames.of(name), rule, netns, ifname, address);
+        ContainerNames names = ContainerNames.of(name).with(data);
+        IpAddress address = reserve(name, names, netns, wanted);
+        Container container = connect(name, names, rule, netns, ifname, address);
         return new Attachment(
                 name,
                 container.address().toString(),
@@ -357,7 +373,7 @@ public final class Attachments implements AddressPool, Feature {
     /// Notes what exists in Docker. Call it before [#setNames], so that a new client never sees the
     /// service of another project in place of its own.
     public void setContents(EngineContents contents) {
-        if (dns.setContents(contents)) {
+        if (dns.publisher().setContents(contents)) {
             reconciler.namesChanged();
         }
     }
@@ -521,7 +537,7 @@ public final class Attachments implements AddressPool, Feature {
         reconciler.runEvenIfLate(
                 () -> {
                     boolean _ = call(() -> containers.detach(name));
-                    dns.publish();
+                    dns.publisher().publish();
                     reconciler.wake();
                 });
     }

@@ -60,7 +60,7 @@ public final class ContainerStep {
         boolean changed = containers.setNames(next);
         if (changed) {
             map.update(local -> local.withContainers(containers.all()));
-            names.publish();
+            names.publisher().publish();
         }
         return changed;
     }

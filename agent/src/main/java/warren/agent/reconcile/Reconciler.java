@@ -14,6 +14,7 @@ import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.peer.PathLoop;
 import warren.agent.naming.access.GrantExchange;
 import warren.agent.naming.access.GrantMessage;
+import warren.agent.naming.names.NamePublisher;
 import warren.agent.reconcile.Pass.Scope;
 import warren.agent.reconcile.gateway.GatewayStep;
 import warren.cluster.node.NodeRecord;
@@ -65,12 +66,19 @@ public final class Reconciler implements ReconcileLoop {
     private final PeerStep peers;
     private final GatewayStep gateway;
     private final GrantExchange grants;
+    private final NamePublisher names;
 
     /// Whether grants have changed since the timer last ran.
     private boolean grantsChanged;
 
     public Reconciler(
-            NodeCore core, Pass pass, PeerStep peers, GatewayStep gateway, GrantExchange grants) {
+            NodeCore core,
+            Pass pass,
+            PeerStep peers,
+            GatewayStep gateway,
+            GrantExchange grants,
+            NamePublisher names) {
+        this.names = names;
         this.host = core.host();
         this.loop = host.loop("reconcile", this::onTimer);
         this.schedule = new PassSchedule(host.nanoTime());
@@ -124,9 +132,11 @@ public final class Reconciler implements ReconcileLoop {
         }
     }
 
-    /// Looks for new clients of this node's access rules. Called from any thread.
+    /// Looks for new clients of this node's access rules, and for claims to its names. Called from
+    /// any thread.
     public void namesChanged() {
-        if (map.get().local().containers().stream().anyMatch(it -> it.rule() != null)) {
+        if (names.hasData()
+                || map.get().local().containers().stream().anyMatch(it -> it.rule() != null)) {
             loop.offer(
                     () -> {
                         grantsChanged |= grants.namesChanged();
@@ -230,6 +240,7 @@ public final class Reconciler implements ReconcileLoop {
     }
 
     private long onTimer(long nowNanos) throws IOException {
+        names.poll();
         if (grantsChanged || !filter.isRulesetLoaded()) {
             grantsChanged = false;
             partialPass(Scope.CONTAINERS);

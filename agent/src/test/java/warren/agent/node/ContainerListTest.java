@@ -3,23 +3,26 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.container.Readiness;
+import warren.cluster.node.FastCurves;
+import warren.control.AttachRequest;
+import warren.control.NetworkRequest;
+import warren.control.Routes;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.ComposeProject;
-import warren.agent.machine.container.ContainerNames;
-import warren.agent.machine.container.Readiness;
-import warren.cluster.node.FastCurves;
-import warren.control.AttachRequest;
-import warren.control.NetworkRequest;
-import warren.control.Routes;
 
 @ExtendWith(FastCurves.class)
 class ContainerListTest {
@@ -74,7 +77,8 @@ class ContainerListTest {
                             healthy,
                             Map.of(),
                             Set.of(),
-                            ComposeProject.NONE);
+                            ComposeProject.NONE,
+                            DataSet.NONE);
             b.daemon().running().components().dataPlane.attachments.setNames(Map.of("b", names));
             agents.pass(Duration.ofSeconds(10));
             for (Agents.Agent each : List.of(a, b)) {

@@ -5,14 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,11 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.machine.host.MemoryDns;
@@ -37,6 +31,15 @@ import warren.control.DetachRequest;
 import warren.control.Routes;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// Whole agents in memory, of which `a` has a client of the service `app`. The test plays Docker.
 @ExtendWith(FastCurves.class)
@@ -74,7 +77,8 @@ class StableAgentsTest {
                         Availability.of(state),
                         Map.of(),
                         Set.of(),
-                        ComposeProject.NONE);
+                        ComposeProject.NONE,
+                        DataSet.NONE);
         node.components().dataPlane.attachments.setNames(Map.of(node.name(), names));
         agents.pass(Duration.ofSeconds(2));
     }

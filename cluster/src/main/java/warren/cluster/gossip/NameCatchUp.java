@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.BitSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Compares names with peers after a start, until every bucket has matched a peer's hash at least
 /// once. Under churn, all buckets may never match at the same time. Confined to the gossip loop.
@@ -16,6 +17,8 @@ final class NameCatchUp {
     /// Whether to compare with the next node that is heard, even after the timeout.
     private boolean waiting;
 
+    private boolean timedOut;
+
     NameCatchUp(GossipContext context, AntiEntropy antiEntropy) {
         this.context = context;
         this.antiEntropy = antiEntropy;
@@ -26,11 +29,16 @@ final class NameCatchUp {
         if (context.roster().all().stream().anyMatch(entry -> entry.state.isListed())) {
             unconfirmed.set(0, GossipLayout.BUCKETS);
             context.timers()
-                    .at(nowNanos + GossipLayout.CATCH_UP_TIMEOUT, (_, _) -> unconfirmed.clear());
+                    .at(nowNanos + GossipLayout.CATCH_UP_TIMEOUT, (_, _) -> timedOut = true);
         }
     }
 
     boolean isDone() {
+        return timedOut || isConfirmed();
+    }
+
+    /// Like [#isDone], but without the timeout.
+    boolean isConfirmed() {
         return unconfirmed.isEmpty();
     }
 
@@ -50,7 +58,7 @@ final class NameCatchUp {
     }
 
     private void compare(MemberEntry peer, long pause, long nowNanos) {
-        if (isDone()) { // no confirmation is needed, so equal names need no answer
+        if (isConfirmed()) { // no confirmation is needed, so equal names need no answer
             antiEntropy.syncWith(peer, nowNanos);
             return;
         }
@@ -59,7 +67,7 @@ final class NameCatchUp {
                 .at(
                         nowNanos + pause,
                         (now, _) -> {
-                            if (!isDone() && lastHeard != null) {
+                            if (!isConfirmed() && lastHeard != null) {
                                 compare(lastHeard, 2 * pause, now);
                             }
                         });

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
+
 import warren.cluster.gossip.GossipDatagram.PageId;
 import warren.cluster.gossip.GossipUpdate.PageNumber;
 import warren.cluster.node.BoundedMap;
@@ -16,6 +12,12 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireWriter;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /// Replicates container names. A new page is pushed at once along a broadcast tree. Rumours repair
 /// what the push missed: a rumour announces a page's version in about twenty bytes, and a node that
@@ -109,6 +111,10 @@ final class NameExchange {
 
     boolean isCurrent() {
         return catchUp.isDone();
+    }
+
+    boolean isConfirmed() {
+        return catchUp.isConfirmed();
     }
 
     void heard(MemberEntry from, long nowNanos) {

@@ -23,7 +23,10 @@ public enum Capability {
     EXPIRY(4),
 
     /// Answers `warren why` by trying the connection, and accepts a port in that request.
-    CONNECTION_TESTS(5);
+    CONNECTION_TESTS(5),
+    /// Claims the names of its containers that keep data, and withholds them if another node holds
+    /// them.
+    NAME_CLAIMS(6);
 
     private final int bit;
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');

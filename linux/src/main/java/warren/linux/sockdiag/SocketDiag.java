@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.sockdiag;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import warren.linux.libc.SocketCalls;
 import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.NetlinkRequest;
@@ -12,6 +8,12 @@ import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
 import warren.net.IpAddress;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 
 /// Asks the kernel about the sockets of the calling thread's network namespace.
 public final class SocketDiag {
@@ -38,27 +40,41 @@ public final class SocketDiag {
     ///
     /// @throws IOException if the kernel lacks the module `tcp_diag` or `udp_diag`
     public static List<Entry> listeners(boolean tcp) throws IOException {
-        try (NetlinkSocket socket = NetlinkSocket.open(NETLINK_SOCK_DIAG)) {
-            List<Entry> found = new ArrayList<>();
-            for (int family : List.of(SocketCalls.AF_INET, SocketCalls.AF_INET6)) {
-                found.addAll(socket.dump(request(family, tcp), SocketDiag::decode));
-            }
-            return found;
+        try (NetlinkSocket socket = open()) {
+            // An unconnected UDP socket has the state `TCP_CLOSE`.
+            return dump(socket, tcp, 1 << (tcp ? TCP_LISTEN : TCP_CLOSE), SocketDiag::decode);
         }
     }
 
-    /// Writes `struct inet_diag_req_v2`. An unconnected UDP socket has the state `TCP_CLOSE`.
-    private static NetlinkRequest request(int family, boolean tcp) {
-        PayloadWriter query =
-                new PayloadWriter()
-                        .field8(family)
-                        .field8(tcp ? IPPROTO_TCP : IPPROTO_UDP)
-                        .field16(0) // idiag_ext and padding
-                        .field32(1 << (tcp ? TCP_LISTEN : TCP_CLOSE));
-        for (int word = 0; word < 12; word++) {
-            query.field32(0); // an empty struct inet_diag_sockid matches every socket
+    static NetlinkSocket open() throws IOException {
+        return NetlinkSocket.open(NETLINK_SOCK_DIAG);
+    }
+
+    /// @param states one bit for each state
+    static <T> List<T> dump(
+            NetlinkSocket socket, boolean tcp, int states, Function<PayloadReader, T> decoder)
+            throws IOException {
+        List<T> found = new ArrayList<>();
+        for (int family : List.of(SocketCalls.AF_INET, SocketCalls.AF_INET6)) {
+            PayloadWriter query = query(family, tcp, states);
+            for (int word = 0; word < 12; word++) {
+                query.field32(0); // an empty struct inet_diag_sockid matches every socket
+            }
+            found.addAll(
+                    socket.dump(
+                            new NetlinkRequest("list sockets", SOCK_DIAG_BY_FAMILY, 0, query),
+                            decoder::apply));
         }
-        return new NetlinkRequest("list sockets", SOCK_DIAG_BY_FAMILY, 0, query);
+        return found;
+    }
+
+    /// Writes `struct inet_diag_req_v2` up to its `struct inet_diag_sockid`.
+    static PayloadWriter query(int family, boolean tcp, int states) {
+        return new PayloadWriter()
+                .field8(family)
+                .field8(tcp ? IPPROTO_TCP : IPPROTO_UDP)
+                .field16(0) // idiag_ext and padding
+                .field32(states);
     }
 
     /// Reads `struct inet_diag_msg`.

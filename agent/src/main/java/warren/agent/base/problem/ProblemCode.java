@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.base.problem;
 
+import warren.control.Diagnosis;
+import warren.control.Remedy;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import warren.control.Diagnosis;
-import warren.control.Remedy;
 
 /// Every kind of problem. The labels are part of the API: never rename one.
 /// `docs/reference/diagnostics.md` lists them.
@@ -113,6 +114,8 @@ public enum ProblemCode {
     DOCKER_DOWN(Impact.OTHER),
     DOCKER_NETWORK_FAILED(Impact.OTHER),
     LOCALHOST_ONLY(Impact.OTHER),
+    NAME_SHARED(Impact.OTHER),
+    NAME_WITHHELD(Impact.OTHER),
     NETWORK_CONFLICT(Impact.OTHER),
     NETWORKS_ISOLATED(Impact.OTHER),
     NOTHING_LISTENS(Impact.OTHER),

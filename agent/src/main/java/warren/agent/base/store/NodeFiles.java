@@ -62,6 +62,7 @@ import java.util.function.Function;
 /// | `rules.json`      | the containers' access rules                | reconcile loop          |
 /// | `docker-rules`    | the rules that Docker's containers keep     | Docker loop             |
 /// | `grants`          | the addresses that other nodes' rules admit | reconcile loop          |
+/// | `name-claims`     | the names that sets of data hold or lack    | Docker, reconcile loop  |
 /// | `compose-services`| the Compose services that have containers   | Docker loop             |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists if Docker is enabled          | `docker enable`         |
@@ -114,6 +115,7 @@ public record NodeFiles(StateDirectory directory) {
     public static final String RULES = "rules.json";
     public static final String DOCKER_RULES = "docker-rules";
     public static final String GRANTS = "grants";
+    public static final String NAME_CLAIMS = "name-claims";
     public static final String COMPOSE_SERVICES = "compose-services";
     public static final String CERTIFICATE = "websocket.pem";
     public static final String ENTRY_POINTS = "entry-points";
@@ -346,6 +348,7 @@ public record NodeFiles(StateDirectory directory) {
                         RULES,
                         DOCKER_RULES,
                         GRANTS,
+                        NAME_CLAIMS,
                         COMPOSE_SERVICES,
                         INVITATIONS,
                         INVITATION_DIALS,

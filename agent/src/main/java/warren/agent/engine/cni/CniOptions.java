@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.cni;
 
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
 import warren.agent.engine.cni.CniException.Code;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
@@ -18,6 +17,13 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The optional parameters of an `ADD`
 /// ([conventions](https://github.com/containernetworking/cni/blob/main/CONVENTIONS.md)).
@@ -45,25 +51,29 @@ record CniOptions(
         StrayKeys.check(call);
         ContainerNetwork network = new NetworkSelection(cluster.network(), networks).select(call);
         return new CniOptions(
-                network, requested(network, address(call, cluster.id())), names(call), rule(call));
+                network,
+                requested(network, address(call, cluster.id())),
+                names(call),
+                option(call, it -> Optional.ofNullable(AccessRule.fromOptions(it))).orElse(null));
     }
 
-    /// In order of precedence: `runtimeConfig`, `args.cni`, `args`, `CNI_ARGS`, and the plugin's
-    /// own configuration. All are checked.
-    private static @Nullable AccessRule rule(CniCall call) throws CniException {
+    /// The value of one of Warren's options. In order of precedence: `runtimeConfig`, `args.cni`,
+    /// `args`, `CNI_ARGS`, and the plugin's own configuration. All are checked.
+    private static <T> Optional<T> option(CniCall call, Function<JsonNode, Optional<T>> reader)
+            throws CniException {
         JsonNode configuration = call.configuration();
         JsonNode arguments = JsonMapper.shared().valueToTree(call.arguments());
         try {
-            List<AccessRule> all =
+            List<T> all =
                     Stream.of(
                                     configuration.path("runtimeConfig"),
                                     configuration.at("/args/cni"),
                                     configuration.path("args"),
                                     arguments,
                                     configuration)
-                            .flatMap(it -> Stream.ofNullable(AccessRule.fromOptions(it)))
+                            .flatMap(it -> reader.apply(it).stream())
                             .toList();
-            return all.isEmpty() ? null : all.getFirst();
+            return all.stream().findFirst();
         } catch (IllegalArgumentException e) {
             throw new CniException(Code.CONFIGURATION, String.valueOf(e.getMessage()), null);
         }
@@ -80,8 +90,10 @@ record CniOptions(
                                 Stream.ofNullable(call.argument("NERDCTL_CNI_DHCP_HOSTNAME")))
                         .filter(alias -> !alias.isEmpty())
                         .toList();
-        return ContainerNames.of(
-                pod == null || pod.isEmpty() ? call.container() : pod, aliases, network);
+        String title = pod == null || pod.isEmpty() ? call.container() : pod;
+        boolean isReplica = option(call, DataSet::isReplica).orElse(true);
+        return ContainerNames.of(title, aliases, network)
+                .with(isReplica ? DataSet.NONE : DataSet.ofName(title));
     }
 
     private static @Nullable IpPrefix requested(

@@ -1,21 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.cni;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+import warren.agent.base.api.CniResponse;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.DataSet;
+import warren.control.text.NameList;
+import warren.control.text.UserText;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
-import warren.agent.base.api.CniResponse;
-import warren.agent.machine.container.AccessRule;
-import warren.control.text.UserText;
 
 /// Implements the [plugin API](https://github.com/containers/netavark/blob/main/plugin-API.md) of
 /// Podman's netavark by translating each subcommand into the equivalent CNI call.
@@ -97,7 +102,9 @@ record Netavark(
                     .formatted(label, AccessRule.OPTION);
         }
         return unknownOption(
-                network.path("options"), List.of(AccessRule.OPTION, SUBNET), "network");
+                network.path("options"),
+                List.of(AccessRule.OPTION, DataSet.OPTION, SUBNET),
+                "network");
     }
 
     private static @Nullable String unknownOption(JsonNode options, List<String> known, String of) {
@@ -106,7 +113,7 @@ record Netavark(
                 .map(
                         it ->
                                 "unknown option \"%s\" of the %s; Warren supports only %s"
-                                        .formatted(it, of, String.join(" and ", known)))
+                                        .formatted(it, of, NameList.all(known)))
                 .findFirst()
                 .orElse(null);
     }
@@ -127,7 +134,8 @@ record Netavark(
             return error("cannot read the Podman network's labels: " + e);
         }
         if (unsupported == null) {
-            unsupported = unknownOption(options, List.of(AccessRule.OPTION), "container");
+            unsupported =
+                    unknownOption(options, List.of(AccessRule.OPTION, DataSet.OPTION), "container");
         }
         if (unsupported != null) {
             return error(unsupported);

@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.cni;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import warren.agent.engine.cni.CniException.Code;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.DataSet;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
-import warren.agent.engine.cni.CniException.Code;
-import warren.agent.machine.container.AccessRule;
 
 /// Refuses keys that are meant for Warren and would have no effect, because ignoring them could
 /// leave a container open. Pure.
@@ -21,7 +25,12 @@ import warren.agent.machine.container.AccessRule;
 final class StrayKeys {
     /// The keys that users may set next to `"type": "warren"`.
     private static final List<String> OWN =
-            List.of(NetworkSelection.SUBNET, NetworkSelection.INTERNAL, "dns", AccessRule.OPTION);
+            List.of(
+                    NetworkSelection.SUBNET,
+                    NetworkSelection.INTERNAL,
+                    "dns",
+                    AccessRule.OPTION,
+                    DataSet.OPTION);
 
     /// The keys of the specification, those of a whole network in a `.conf` file, and Multus's.
     private static final Set<String> STANDARD =
@@ -43,7 +52,7 @@ final class StrayKeys {
 
     private static final String RESERVED_PREFIX = "cni.dev/";
 
-    /// The objects in which `warren.allow` counts, besides the plugin entry and `CNI_ARGS`.
+    /// The objects in which Warren's options count, besides the plugin entry and `CNI_ARGS`.
     private static final Set<String> WITH_RULE =
             Set.of("capabilities", "runtimeConfig", "args", "args.cni");
 
@@ -78,7 +87,7 @@ final class StrayKeys {
             }
         }
         for (String key : call.arguments().keySet()) {
-            if (!key.equals(AccessRule.OPTION) && resemblesOption(key)) {
+            if (!AccessRule.isOption(key) && resemblesOption(key)) {
                 throw misplaced(key, "CNI_ARGS");
             }
         }
@@ -94,7 +103,7 @@ final class StrayKeys {
         }
         for (Map.Entry<String, JsonNode> entry : value.properties()) {
             String key = entry.getKey();
-            if (!key.equals(AccessRule.OPTION) && resemblesOption(key)) {
+            if (!AccessRule.isOption(key) && resemblesOption(key)) {
                 throw misplaced(key, path);
             }
             checkNested(path + "." + key, entry.getValue());
@@ -180,6 +189,6 @@ final class StrayKeys {
         return new CniException(
                 Code.CONFIGURATION,
                 "\"" + key + "\" has no effect in " + place,
-                "write `warren.allow` or `subnet` next to \"type\": \"warren\", or pass `warren.allow` in CNI_ARGS");
+                "write `warren.allow`, `warren.replica` or `subnet` next to \"type\": \"warren\", or pass one of the first two in CNI_ARGS");
     }
 }

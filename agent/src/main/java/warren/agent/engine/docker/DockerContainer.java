@@ -19,6 +19,7 @@ import java.util.Set;
 /// @param networkMode `container:ID` for a sidecar, which uses that container's network namespace
 /// @param networks the names of its networks. Unlike the endpoints, they remain while it is stopped
 /// @param options by network name, for each connection with an option that is not Docker's own
+/// @param replicaOptions by network name
 record DockerContainer(
         String name,
         DockerState state,
@@ -30,7 +31,9 @@ record DockerContainer(
         ResolverFiles resolverFiles,
         List<Endpoint> endpoints,
         Set<String> networks,
-        Map<String, RuleSetting> options) {
+        Map<String, RuleSetting> options,
+        Map<String, ReplicaSetting> replicaOptions,
+        DockerStorage storage) {
     /// Docker registers no names on these networks.
     private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none");
 
@@ -58,6 +61,7 @@ record DockerContainer(
         String name = baseName(inspect.path("Name").stringValue(""));
         List<Endpoint> endpoints = new ArrayList<>();
         Map<String, RuleSetting> options = new HashMap<>();
+        Map<String, ReplicaSetting> replicaOptions = new HashMap<>();
         for (Map.Entry<String, JsonNode> network :
                 inspect.at("/NetworkSettings/Networks").properties()) {
             JsonNode endpoint = network.getValue();
@@ -65,6 +69,7 @@ record DockerContainer(
             if (!(option instanceof RuleSetting.Absent)) {
                 options.put(network.getKey(), option);
             }
+            replicaOptions.put(network.getKey(), ReplicaSetting.of(endpoint.path("DriverOpts")));
             String id = endpoint.path("EndpointID").stringValue("");
             if (!id.isEmpty() && !PREDEFINED.contains(network.getKey())) {
                 endpoints.add(
@@ -93,7 +98,9 @@ record DockerContainer(
                         inspect.path("ResolvConfPath").stringValue("")),
                 endpoints,
                 Set.copyOf(inspect.at("/NetworkSettings/Networks").propertyNames()),
-                Map.copyOf(options));
+                Map.copyOf(options),
+                Map.copyOf(replicaOptions),
+                DockerStorage.parse(inspect));
     }
 
     /// The short ID and host name are in `Aliases` before Docker 25, and in `DNSNames` since.
@@ -135,7 +142,7 @@ record DockerContainer(
     }
 
     DockerContainer after(String action) {
-        return with(state.after(action), description, endpoints);
+        return with(state.after(action), description, endpoints, storage);
     }
 
     /// The ID of the container whose network namespace this sidecar has joined; otherwise empty.
@@ -158,7 +165,17 @@ record DockerContainer(
     }
 
     DockerContainer with(DescriptionState next) {
-        return with(state, next, endpoints);
+        return with(state, next, endpoints, storage);
+    }
+
+    DockerContainer with(DockerStorage next) {
+        return with(state, description, endpoints, next);
+    }
+
+    /// The option of a connection beats the label.
+    ReplicaSetting replicaSetting(String network) {
+        ReplicaSetting option = replicaOptions.getOrDefault(network, ReplicaSetting.UNSET);
+        return option == ReplicaSetting.UNSET ? labels.replica() : option;
     }
 
     DockerContainer without(String networkId) {
@@ -166,12 +183,15 @@ record DockerContainer(
     }
 
     DockerContainer with(List<Endpoint> next) {
-        return with(state, description, List.copyOf(next));
+        return with(state, description, List.copyOf(next), storage);
     }
 
     /// A copy with new values for the fields that change without another inspection.
     private DockerContainer with(
-            DockerState newState, DescriptionState newDescription, List<Endpoint> newEndpoints) {
+            DockerState newState,
+            DescriptionState newDescription,
+            List<Endpoint> newEndpoints,
+            DockerStorage newStorage) {
         return new DockerContainer(
                 name,
                 newState,
@@ -183,6 +203,8 @@ record DockerContainer(
                 resolverFiles,
                 newEndpoints,
                 networks,
-                options);
+                options,
+                replicaOptions,
+                newStorage);
     }
 }

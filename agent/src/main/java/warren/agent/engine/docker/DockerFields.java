@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import java.io.InputStream;
-import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.filter.FilteringParserDelegate;
 import tools.jackson.core.filter.TokenFilter;
@@ -12,7 +10,12 @@ import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
+
 import warren.agent.machine.container.AccessRule;
+
+import java.io.InputStream;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Selects the fields of Docker's responses that the agent uses. All other fields are skipped
 /// without buffering, because an image's labels and commands can have any size.
@@ -52,6 +55,11 @@ final class DockerFields extends TokenFilter {
                     "HostsPath",
                     "ResolvConfPath",
                     "Source",
+                    "Type",
+                    "Destination",
+                    "RW",
+                    "Image",
+                    "Pid",
                     "message");
 
     /// Includes misspellings such as `Warren_share`.
@@ -120,7 +128,7 @@ final class DockerFields extends TokenFilter {
         if (name.equals("Labels") || name.equals("Annotations")) {
             return CONTAINER_LABELS;
         }
-        if (name.equals("DriverOpts")) {
+        if (name.equals("DriverOpts") || name.equals("Volumes")) {
             return TokenFilter.INCLUDE_ALL;
         }
         return FIELDS.contains(name) ? this : null;

@@ -154,6 +154,7 @@ final class DockerInventory {
                 (id, container) -> {
                     Map<String, ContainerNames> own =
                             snapshot.of(
+                                    id,
                                     container,
                                     key ->
                                             new Availability(
@@ -181,7 +182,8 @@ final class DockerInventory {
         Set<String> known = containers.keySet();
         return new EngineContents(
                 listed && known.containsAll(inspecting) && known.containsAll(failures.keySet()),
-                services);
+                services,
+                DockerData.sets(containers.values()));
     }
 
     List<RunningContainer> running() {
@@ -278,6 +280,9 @@ final class DockerInventory {
             throw new IOException(response.message());
         }
         DockerContainer container = networkLabels.mark(DockerContainer.parse(response.body()));
+        if (container.state().running() && !container.endpoints().isEmpty()) {
+            container = container.with(container.storage().examine(docker));
+        }
         return container.needsDescription() ? describe(id, container) : container;
     }
 

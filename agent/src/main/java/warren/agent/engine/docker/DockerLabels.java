@@ -4,6 +4,7 @@ package warren.agent.engine.docker;
 import tools.jackson.databind.JsonNode;
 
 import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.DataSet;
 import warren.agent.naming.discovery.ShareLabel;
 
 import java.util.Collection;
@@ -14,11 +15,16 @@ import java.util.Set;
 ///
 /// @param unknown the names of the labels that Warren does not know, and that do not affect `rule`
 record DockerLabels(
-        ShareLabel share, ComposeLabels compose, List<String> unknown, RuleSetting rule) {
+        ShareLabel share,
+        ComposeLabels compose,
+        List<String> unknown,
+        RuleSetting rule,
+        ReplicaSetting replica) {
     static final Set<String> KNOWN =
             Set.of(
                     ShareLabel.NAME,
                     AccessRule.OPTION,
+                    DataSet.OPTION,
                     ShareLabel.COMPOSE_PROJECT,
                     ShareLabel.COMPOSE_SERVICE,
                     ShareLabel.COMPOSE_ONE_OFF,
@@ -32,7 +38,8 @@ record DockerLabels(
                 labels.propertyNames().stream()
                         .filter(it -> !KNOWN.contains(it) && !RuleSetting.isMisspeltLabel(it))
                         .toList(),
-                RuleSetting.ofLabels(labels));
+                RuleSetting.ofLabels(labels),
+                ReplicaSetting.of(labels));
     }
 
     /// A rule in an annotation is a mistake, and closes the container as a misspelt label does.
@@ -44,7 +51,8 @@ record DockerLabels(
                         compose,
                         unknown,
                         new RuleSetting.Invalid(
-                                AccessRule.OPTION + " must be a label, not an annotation"));
+                                AccessRule.OPTION + " must be a label, not an annotation"),
+                        replica);
     }
 
     boolean isShared() {

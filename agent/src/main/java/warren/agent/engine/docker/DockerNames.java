@@ -42,7 +42,9 @@ final class DockerNames {
 
     /// The names of a container's Warren endpoints, by key.
     Map<String, ContainerNames> of(
-            DockerContainer container, Function<String, Availability> availabilityByKey) {
+            String id,
+            DockerContainer container,
+            Function<String, Availability> availabilityByKey) {
         Map<String, ContainerNames> names = new HashMap<>();
         ComposeProject project = container.labels().compose().toProject();
         for (Endpoint endpoint : container.endpoints()) {
@@ -56,7 +58,8 @@ final class DockerNames {
                                 availabilityByKey.apply(endpoint.key()),
                                 endpoint.links(),
                                 engineNames(container),
-                                project));
+                                project,
+                                DockerData.of(id, container, endpoint)));
             }
         }
         return names;

@@ -1,6 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.firewall.PublishedPortRules;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.agent.reconcile.Attachments;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.text.UserText;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -15,22 +35,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.firewall.PublishedPortRules;
-import warren.agent.machine.kernel.NodeNetwork;
-import warren.agent.reconcile.Attachments;
-import warren.cluster.node.ClusterDescriptor;
-import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.NodeAddress;
-import warren.cluster.node.OverlayNetwork;
-import warren.control.text.UserText;
-import warren.net.IpAddress;
-import warren.net.IpPrefix;
 
 /// Docker's network and IPAM driver `warren`: implements libnetwork's remote driver protocol
 /// (`libnetwork/docs/remote.md` and `ipam.md` in moby). Thread-safe.
@@ -250,9 +254,10 @@ final class DockerPlugin {
     }
 
     private static void refuseRule(JsonNode networkOptions) {
-        if (RuleSetting.parseOptions(networkOptions) != null) {
+        boolean hasRule = RuleSetting.parseOptions(networkOptions) != null;
+        if (hasRule || networkOptions.has(DataSet.OPTION)) {
             throw new IllegalArgumentException(
-                    AccessRule.OPTION
+                    (hasRule ? AccessRule.OPTION : DataSet.OPTION)
                             + " is an option of a container's connection, not of a network; in Compose, put driver_opts under the service's networks");
         }
     }

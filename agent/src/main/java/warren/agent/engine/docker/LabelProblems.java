@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.container.DataSet;
 import warren.agent.naming.discovery.Description;
 import warren.agent.naming.discovery.EncodedDescription;
 import warren.agent.naming.discovery.ShareLabel;
@@ -13,6 +12,11 @@ import warren.control.Diagnosis;
 import warren.control.Placement;
 import warren.control.text.NameList;
 import warren.control.text.UserText;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reports the labels of a container that do not have the intended effect.
 final class LabelProblems {
@@ -27,7 +31,9 @@ final class LabelProblems {
     /// @param node this node's name
     static Stream<Diagnosis> of(RunningContainer running, boolean attached, String node) {
         DockerContainer container = running.container();
-        Stream<Diagnosis> unknown = Stream.ofNullable(unknownLabels(container));
+        Stream<Diagnosis> unknown =
+                Stream.of(unknownLabels(container), invalidReplica(container))
+                        .filter(Objects::nonNull);
         if (!container.labels().isShared()) {
             return unknown;
         }
@@ -47,8 +53,21 @@ final class LabelProblems {
                 .of(
                         "container %s has the label %s, which Warren ignores"
                                 .formatted(container.name(), brief(unknown)))
-                .because("Warren's container labels are warren.allow and " + ShareLabel.NAME)
+                .because(
+                        "Warren's container labels are warren.allow, warren.replica and "
+                                + ShareLabel.NAME)
                 .fix("correct or remove the label, and recreate " + container.name());
+    }
+
+    private static @Nullable Diagnosis invalidReplica(DockerContainer container) {
+        return container.labels().replica() != ReplicaSetting.INVALID
+                ? null
+                : ProblemCode.UNKNOWN_LABEL
+                        .of(
+                                "the label %s of container %s is neither true nor false"
+                                        .formatted(DataSet.OPTION, container.name()))
+                        .because("Warren treats the container as keeping data of its own")
+                        .fix("correct or remove the label, and recreate " + container.name());
     }
 
     private static Diagnosis unattached(RunningContainer running, String node) {

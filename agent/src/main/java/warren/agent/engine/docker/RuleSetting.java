@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+
 import tools.jackson.databind.JsonNode;
+
 import warren.agent.machine.container.AccessRule;
 import warren.agent.naming.discovery.Description;
 import warren.agent.naming.discovery.ShareLabel;
 import warren.control.text.Spelling;
 import warren.control.text.UserText;
+
+import java.util.regex.Pattern;
 
 /// What a container's labels, or the options of one of its connections, say about its access rule.
 sealed interface RuleSetting {
@@ -19,7 +22,7 @@ sealed interface RuleSetting {
     /// Labels that are about something else than access: variants of `warren.share`, and the labels
     /// that Warren puts on the containers of the discovery socket and on networks.
     Pattern OTHER_LABEL =
-            Pattern.compile("(?is)(?!.*al+ow)\\W*warren.?shar.*|warren[.](node|managed)");
+            Pattern.compile("(?is)(?!.*al+ow)\\W*warren.?shar.*|warren[.](node|managed|replica)");
 
     record Absent() implements RuleSetting {}
 
@@ -40,7 +43,7 @@ sealed interface RuleSetting {
     /// @throws IllegalArgumentException also for any other option that is not Docker's own
     static @Nullable AccessRule parseOptions(JsonNode options) {
         for (String key : options.propertyNames()) {
-            if (!key.equals(AccessRule.OPTION) && !key.startsWith(DOCKER_PREFIX)) {
+            if (!AccessRule.isOption(key) && !key.startsWith(DOCKER_PREFIX)) {
                 throw AccessRule.unknownOption(key);
             }
         }

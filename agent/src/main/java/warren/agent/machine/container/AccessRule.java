@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+
+import warren.control.text.Spelling;
+import warren.control.text.UserText;
+
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import warren.control.text.Spelling;
-import warren.control.text.UserText;
 
 /// The clients that may connect to a container. Immutable.
 ///
@@ -108,10 +112,11 @@ public record AccessRule(List<Entry> entries) {
     /// ignoring a misspelt one would leave the container open
     public static @Nullable AccessRule fromOptions(JsonNode options) {
         for (String key : options.propertyNames()) {
-            if (!key.equals(OPTION) && isMeantForWarren(key)) {
+            if (!isOption(key) && isMeantForWarren(key)) {
                 throw unknownOption(key);
             }
         }
+        Optional<Boolean> _ = DataSet.isReplica(options);
         if (!options.has(OPTION)) {
             return null;
         }
@@ -125,6 +130,11 @@ public record AccessRule(List<Entry> entries) {
         }
     }
 
+    /// Whether Warren has an option with this key, in every engine.
+    public static boolean isOption(String key) {
+        return key.equals(OPTION) || key.equals(DataSet.OPTION);
+    }
+
     /// Whether the key of an option or label starts with `warren.`, or is a misspelling of
     /// [#OPTION].
     public static boolean isMeantForWarren(String key) {
@@ -134,7 +144,12 @@ public record AccessRule(List<Entry> entries) {
 
     public static IllegalArgumentException unknownOption(String key) {
         return new IllegalArgumentException(
-                "unknown option \"" + key + "\"; Warren's only option is " + OPTION);
+                "unknown option \""
+                        + key
+                        + "\"; Warren's options are "
+                        + OPTION
+                        + " and "
+                        + DataSet.OPTION);
     }
 
     /// Whether there is no rule, or the rule is `*`.

@@ -71,6 +71,7 @@ public final class ContainerFile {
         names.aliases().forEach(tree.putArray("aliases")::add);
         names.links().forEach(tree.putObject("links")::put);
         names.engineNames().forEach(tree.putArray("engineNames")::add);
+        write(names.data(), tree.putObject("data"));
         ComposeProject project = names.project();
         if (!project.equals(ComposeProject.NONE)) {
             tree.putObject("compose")
@@ -91,7 +92,28 @@ public final class ContainerFile {
                 Set.copyOf(strings(tree.path("engineNames"))),
                 new ComposeProject(
                         tree.at("/compose/project").stringValue(""),
-                        tree.at("/compose/service").stringValue("")));
+                        tree.at("/compose/service").stringValue("")),
+                data(tree.path("data")));
+    }
+
+    private static void write(DataSet data, ObjectNode tree) {
+        if (data.exists()) {
+            tree.put("id", data.id())
+                    .put("instance", data.instance())
+                    .put("routes", data.hasRoutes());
+        }
+        if (data.isInherited()) {
+            tree.put("inherited", true);
+        }
+    }
+
+    /// Version 0.3.0 writes no such object.
+    private static DataSet data(JsonNode tree) {
+        return new DataSet(
+                tree.path("id").stringValue(""),
+                tree.path("instance").stringValue(""),
+                tree.path("routes").booleanValue(false),
+                tree.path("inherited").booleanValue(tree.isMissingNode()));
     }
 
     private static void write(Availability availability, ObjectNode tree) {

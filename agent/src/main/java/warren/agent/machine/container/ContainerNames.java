@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
+import warren.agent.machine.dns.DnsQuery;
+import warren.cluster.node.NamedAddress;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// What DNS needs to know about one attachment of a container, as its engine reports it.
 ///
@@ -20,7 +24,8 @@ public record ContainerNames(
         Availability availability,
         Map<String, String> links,
         Set<String> engineNames,
-        ComposeProject project) {
+        ComposeProject project,
+        DataSet data) {
     public ContainerNames {
         aliases = List.copyOf(aliases);
         links = Map.copyOf(links);
@@ -39,6 +44,21 @@ public record ContainerNames(
                 Availability.READY,
                 Map.of(),
                 Set.of(),
-                ComposeProject.NONE);
+                ComposeProject.NONE,
+                DataSet.NONE);
+    }
+
+    public ContainerNames with(DataSet next) {
+        return new ContainerNames(
+                title, aliases, network, availability, links, engineNames, project, next);
+    }
+
+    /// The container's name and aliases as DNS has them, without those that DNS cannot have.
+    public List<String> dnsNames() {
+        return Stream.concat(Stream.of(title), aliases.stream())
+                .map(name -> NamedAddress.ofTitle(name).replaceFirst("\\.$", ""))
+                .filter(DnsQuery::isName)
+                .distinct()
+                .toList();
     }
 }

@@ -1,6 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.base.store.StateDirectory;
+import warren.cluster.address.AddressPlan;
+import warren.cluster.node.Claim;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.cluster.store.PendingPeer;
+import warren.control.RefusedException;
+import warren.linux.namespace.NamespaceId;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -22,21 +39,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
-import warren.agent.base.store.StateDirectory;
-import warren.cluster.address.AddressPlan;
-import warren.cluster.node.Claim;
-import warren.cluster.node.ClusterId;
-import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.Member;
-import warren.cluster.node.NodeAddress;
-import warren.cluster.node.NodeId;
-import warren.cluster.node.OverlayNetwork;
-import warren.cluster.store.PendingPeer;
-import warren.control.RefusedException;
-import warren.linux.namespace.NamespaceId;
-import warren.net.IpAddress;
-import warren.net.IpPrefix;
 
 /// The node's containers and their addresses, in memory and on disk. Confined to the reconcile
 /// loop, except for [#setNames], [#all] and [#unlinked].
@@ -395,6 +397,7 @@ public final class Containers {
         boolean changed = false;
         for (Container container : all()) {
             ContainerNames next = names.getOrDefault(container.name(), container.names());
+            next = next.with(next.data().inherited(container.names().data().isInherited()));
             changed |=
                     !next.equals(container.names())
                             && attached.replace(
@@ -438,6 +441,10 @@ public final class Containers {
         Container present = attached.get(name);
         if (present != null) {
             requireSame(present, namespace, IpPrefix.of(address));
+            if (present.names().data().exists() != names.data().exists()) {
+                throw attachedOtherwise(
+                        present, names.data().exists() ? "as a replica" : "as keeping data");
+            }
             if (!present.interfaceName().equals(ifname)) {
                 throw attachedOtherwise(present, "by its interface " + present.interfaceName());
             }

@@ -2,21 +2,9 @@
 package warren.agent.machine.host;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import java.io.Closeable;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.BitSet;
-import java.util.List;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
+
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.machine.container.Attacher;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.dns.DnsHandler;
@@ -41,6 +29,21 @@ import warren.net.IpPrefix;
 import warren.net.WebSocketUrl;
 import warren.websocket.JoinStream;
 import warren.websocket.ProxySettings;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// The machine that a node runs on: time, threads, the network stack and sockets. Files and DNS
 /// names do not go through it; the agent uses the JDK for them. Thread-safe. The caller closes what
@@ -166,6 +169,10 @@ public interface Host extends InstantSource {
 
     /// The TCP sockets that listen, or the UDP sockets that accept datagrams from any sender.
     List<SocketTable.Listener> listeners(boolean tcp) throws IOException;
+
+    /// Resets the TCP connections that clients have opened to these addresses, and returns their
+    /// number.
+    int resetAcceptedConnections(Set<IpAddress> addresses) throws IOException;
 
     /// Runs work in a container's network namespace. The work must not start a thread.
     ///

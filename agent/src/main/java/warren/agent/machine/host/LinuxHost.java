@@ -1,6 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.host;
 
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.Attacher;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.VethAttacher;
+import warren.agent.machine.dns.DnsHandler;
+import warren.agent.machine.dns.DnsListeners;
+import warren.agent.machine.dns.HostResolvers;
+import warren.agent.machine.dns.LinuxDnsListeners;
+import warren.agent.machine.ebpf.FailClosedFilters;
+import warren.agent.machine.ebpf.FastPath;
+import warren.agent.machine.firewall.AddressTranslator;
+import warren.agent.machine.firewall.NamespaceTranslator;
+import warren.agent.machine.firewall.Netfilter;
+import warren.agent.machine.firewall.PacketFilter;
+import warren.agent.machine.kernel.ByteCounts;
+import warren.agent.machine.kernel.Conntrack;
+import warren.agent.machine.kernel.Kernel;
+import warren.agent.machine.kernel.NetlinkKernel;
+import warren.agent.machine.kernel.ReservedPorts;
+import warren.agent.machine.kernel.SocketTable;
+import warren.agent.machine.process.ProcessStarter;
+import warren.agent.machine.process.ServiceInstance;
+import warren.agent.machine.tunnel.Launcher;
+import warren.agent.machine.tunnel.Tunnel;
+import warren.control.Diagnosis;
+import warren.linux.namespace.NetworkNamespace;
+import warren.linux.route.NetworkEvent;
+import warren.linux.route.NetworkMonitor;
+import warren.linux.sockdiag.TcpConnections;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+import warren.net.WebSocketUrl;
+import warren.websocket.JoinStream;
+import warren.websocket.ProxySettings;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -29,39 +65,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.Attacher;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.VethAttacher;
-import warren.agent.machine.dns.DnsHandler;
-import warren.agent.machine.dns.DnsListeners;
-import warren.agent.machine.dns.HostResolvers;
-import warren.agent.machine.dns.LinuxDnsListeners;
-import warren.agent.machine.ebpf.FailClosedFilters;
-import warren.agent.machine.ebpf.FastPath;
-import warren.agent.machine.firewall.AddressTranslator;
-import warren.agent.machine.firewall.NamespaceTranslator;
-import warren.agent.machine.firewall.Netfilter;
-import warren.agent.machine.firewall.PacketFilter;
-import warren.agent.machine.kernel.ByteCounts;
-import warren.agent.machine.kernel.Conntrack;
-import warren.agent.machine.kernel.Kernel;
-import warren.agent.machine.kernel.NetlinkKernel;
-import warren.agent.machine.kernel.ReservedPorts;
-import warren.agent.machine.kernel.SocketTable;
-import warren.agent.machine.process.ProcessStarter;
-import warren.agent.machine.process.ServiceInstance;
-import warren.agent.machine.tunnel.Launcher;
-import warren.agent.machine.tunnel.Tunnel;
-import warren.control.Diagnosis;
-import warren.linux.namespace.NetworkNamespace;
-import warren.linux.route.NetworkEvent;
-import warren.linux.route.NetworkMonitor;
-import warren.net.IpAddress;
-import warren.net.IpPrefix;
-import warren.net.WebSocketUrl;
-import warren.websocket.JoinStream;
-import warren.websocket.ProxySettings;
 
 /// The real machine, seen from the network namespace of the calling thread.
 public final class LinuxHost implements Host {
@@ -226,6 +229,11 @@ public final class LinuxHost implements Host {
     @Override
     public List<SocketTable.Listener> listeners(boolean tcp) throws IOException {
         return SocketTable.listeners(tcp);
+    }
+
+    @Override
+    public int resetAcceptedConnections(Set<IpAddress> addresses) throws IOException {
+        return TcpConnections.resetAccepted(addresses);
     }
 
     @Override

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.member;
 
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.StateFile;
 import warren.agent.machine.host.Host;
@@ -16,6 +12,12 @@ import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.store.NamesFile;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 /// This node's copy of the cluster's container names, in gossip and on disk. The file lets a
 /// restarted agent answer before it hears a peer. Peers replace whatever is lost, so no failure
@@ -36,6 +38,7 @@ public final class NameReplica {
     private volatile Map<NodeId, List<NamedAddress>> names = Map.of();
     private volatile int omitted;
     private volatile boolean current;
+    private volatile boolean confirmed;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     NameReplica(Host host, Loop loop, Gossip gossip, NodeFiles files) {
@@ -63,7 +66,13 @@ public final class NameReplica {
         return current;
     }
 
-    /// @param changed runs on the gossip loop after [#all] has changed, and must not block
+    /// Like [#isCurrent], but false for as long as no peer answers.
+    public boolean isConfirmed() {
+        return confirmed;
+    }
+
+    /// @param changed runs on the gossip loop after [#all] or [#isConfirmed] has changed, and must
+    /// not block
     public void onChange(Runnable changed) {
         listeners.add(changed);
     }
@@ -123,6 +132,10 @@ public final class NameReplica {
             listeners.forEach(Runnable::run);
         }
         current = gossip.areNamesCurrent();
+        if (!confirmed && gossip.areNamesConfirmed()) {
+            confirmed = true;
+            listeners.forEach(Runnable::run);
+        }
     }
 
     void saveIfDue(long nowNanos) {

@@ -71,6 +71,16 @@ public record Description(
         return variables.stream().map(it -> it.split("=", 2)[0]).toList();
     }
 
+    /// Whether the container tells Traefik, Caddy or nginx-proxy to send it requests.
+    boolean hasRoutes() {
+        boolean traefik =
+                !"false".equalsIgnoreCase(labels.get("traefik.enable"))
+                        && labels.keySet().stream().anyMatch(it -> it.startsWith("traefik."));
+        return traefik
+                || labels.keySet().stream().anyMatch(it -> it.startsWith("caddy"))
+                || variables.stream().anyMatch(it -> it.startsWith("VIRTUAL_HOST"));
+    }
+
     /// Omits the creation time if it would make the description too large to share.
     public byte[] encode() {
         byte[] bytes = encode(created != 0);

@@ -19,6 +19,7 @@ public final class EncodedDescription {
     private final ServiceId service;
     private final String id;
     private final boolean checked;
+    private final boolean hasRoutes;
 
     private EncodedDescription(byte[] bytes, Description description) {
         this.bytes = bytes;
@@ -27,6 +28,7 @@ public final class EncodedDescription {
         this.service = description.service();
         this.id = description.id();
         this.checked = description.checked();
+        this.hasRoutes = description.hasRoutes();
     }
 
     /// Null if the bytes are malformed, or longer than [Description#MAX_BYTES].
@@ -83,5 +85,10 @@ public final class EncodedDescription {
     /// Whether the container has a health check.
     public boolean checked() {
         return checked;
+    }
+
+    /// See [Description#hasRoutes].
+    public boolean hasRoutes() {
+        return hasRoutes;
     }
 }

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.device.Device;
@@ -21,6 +15,15 @@ import warren.cluster.node.NodeRecord;
 import warren.control.ClusterContainer;
 import warren.net.IpAddress;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /// Lists the cluster's containers from the names that gossip has delivered, without asking any
 /// node.
 final class ContainerList {
@@ -33,9 +36,11 @@ final class ContainerList {
 
     private final NetworkMap map;
     private final NetworkTable networks;
+    private final NameTable table;
     private final Map<ContainerNetwork, String> networkNames = new HashMap<>();
 
-    ContainerList(NetworkMap map, NetworkTable networks) {
+    ContainerList(NetworkMap map, NetworkTable networks, NameTable table) {
+        this.table = table;
         this.map = map;
         this.networks = networks;
     }
@@ -51,7 +56,19 @@ final class ContainerList {
                             local.starting().contains(address),
                             container.names().availability().healthy());
             boolean passes = container.names().availability().passesHealthCheck();
-            all.add(entry(name, map.own(), address, state, container.readiness(), passes));
+            all.add(
+                    entry(
+                            name,
+                            map.own(),
+                            address,
+                            state,
+                            container.readiness(),
+                            passes,
+                            new PublishedContainer(
+                                    address,
+                                    local.encoded().getOrDefault(address, List.of()).stream()
+                                            .map(NamedAddress::name)
+                                            .toList())));
         }
 
         for (Device device : local.devices().values()) { // as other nodes list them
@@ -62,7 +79,10 @@ final class ContainerList {
                             device.address(),
                             state(false, true),
                             Readiness.READY,
-                            false));
+                            false,
+                            new PublishedContainer(
+                                    device.address(),
+                                    List.of(NamedAddress.ofTitle(device.name())))));
         }
         for (Member peer : map.peers()) {
             for (var each :
@@ -87,7 +107,8 @@ final class ContainerList {
                         ? UNKNOWN
                         : state(container.awaitsNames(), container.isHealthy()),
                 container.readiness(),
-                container.passesHealthCheck());
+                container.passesHealthCheck(),
+                container);
     }
 
     private static String state(boolean starting, boolean healthy) {
@@ -103,10 +124,14 @@ final class ContainerList {
             IpAddress address,
             String state,
             Readiness readiness,
-            boolean passes) {
+            boolean passes,
+            PublishedContainer published) {
         String network =
                 networkNames.computeIfAbsent(
                         map.cluster().network().around(address), it -> Names.title(it, networks));
+        Map<Boolean, List<String>> names =
+                published.dnsNames().stream()
+                        .collect(Collectors.partitioningBy(it -> table.isSuperseded(it, address)));
         boolean known = !state.equals(UNKNOWN);
         return new ClusterContainer(
                 name,
@@ -116,6 +141,12 @@ final class ContainerList {
                 address.toString(),
                 state,
                 known ? readiness.label() : UNKNOWN,
-                known && passes && readiness == Readiness.READY);
+                known && passes && readiness == Readiness.READY,
+                names.getOrDefault(false, List.of()),
+                Stream.concat(
+                                published.withheldNames().stream(),
+                                names.getOrDefault(true, List.of()).stream())
+                        .sorted()
+                        .toList());
     }
 }

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,17 +26,20 @@ import java.util.stream.Collectors;
 /// This node's containers and devices, and the names that it publishes for them. Immutable.
 ///
 /// @param encoded the names of each named container, which are reused while it is unchanged
+/// @param markers those with which the names were encoded
 /// @param unnamedSince when each container that Docker has not named yet was first seen
 /// @param starting those of them that are still worth waiting for
 record LocalNames(
         Map<IpAddress, Container> containers,
         Map<IpAddress, Device> devices,
         Map<IpAddress, List<NamedAddress>> encoded,
+        OwnMarkers markers,
         Map<String, Long> unnamedSince,
         Set<IpAddress> starting,
         List<NamedAddress> published) {
     static final LocalNames NONE =
-            new LocalNames(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), List.of());
+            new LocalNames(
+                    Map.of(), Map.of(), Map.of(), OwnMarkers.NONE, Map.of(), Set.of(), List.of());
 
     /// After this, a container that Docker never names stops delaying negative responses.
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -47,17 +51,18 @@ record LocalNames(
             Collection<Container> attached,
             List<Device> admitted,
             @Nullable NamedAddress self,
-            OwnMarkers markers,
+            OwnMarkers nextMarkers,
             long nowNanos) {
         Map<IpAddress, Container> byAddress = new HashMap<>();
         Map<IpAddress, List<NamedAddress>> named = new HashMap<>();
         Map<String, Long> unnamed = new HashMap<>();
         Set<IpAddress> awaited = new HashSet<>();
-        List<NamedAddress> names = new ArrayList<>();
+        List<NamedAddress> names = new ArrayList<>(unaddressed(nextMarkers.claims()));
         for (Container container : attached) {
             byAddress.put(container.address(), container);
             if (!container.isUnnamed()) {
-                List<NamedAddress> own = encode(container);
+                List<NamedAddress> own =
+                        encode(container, nextMarkers.withheldFrom(container.address()));
                 named.put(container.address(), own);
                 names.addAll(own);
                 if (self != null && own.size() == 1 && own.getFirst().name().equals(self.name())) {
@@ -80,29 +85,38 @@ record LocalNames(
         // A container on the node's own network takes over its name.
         if (self != null
                 && names.stream()
-                        .filter(it -> overlay.around(it.address()).isCommon())
-                        .noneMatch(it -> it.name().equals(self.name()))) {
+                        .filter(it -> it.name().equals(self.name()))
+                        .noneMatch(it -> overlay.around(it.address()).isCommon())) {
             names.addFirst(self);
         }
         // Last, so that they are left out before containers if gossip cannot carry all names.
         admitted.forEach(
                 it -> names.add(new NamedAddress(NamedAddress.ofTitle(it.name()), it.address())));
-        markers.unaddressed().forEach(it -> names.add(new NamedAddress(it, NameEncoding.NOWHERE)));
-        names.sort(Comparator.comparing(NameEncoding::omissionOrder));
+        Set<NamedAddress> ofStopped = new LinkedHashSet<>(unaddressed(nextMarkers.others()));
+        names.addAll(ofStopped);
+        names.sort(
+                Comparator.comparing(it -> NameEncoding.omissionOrder(it, ofStopped.contains(it))));
         return new LocalNames(
                 byAddress,
                 admitted.stream().collect(Collectors.toMap(Device::address, it -> it)),
                 named,
+                nextMarkers,
                 unnamed,
                 awaited,
                 names.equals(published) ? published : List.copyOf(names));
     }
 
-    private List<NamedAddress> encode(Container container) {
+    private static List<NamedAddress> unaddressed(List<String> markers) {
+        return markers.stream().map(it -> new NamedAddress(it, NameEncoding.NOWHERE)).toList();
+    }
+
+    private List<NamedAddress> encode(Container container, Set<String> withheld) {
         List<NamedAddress> known = encoded.get(container.address());
-        return known != null && container.equals(containers.get(container.address()))
+        return known != null
+                        && container.equals(containers.get(container.address()))
+                        && withheld.equals(markers.withheldFrom(container.address()))
                 ? known
-                : NameEncoding.encode(container);
+                : NameEncoding.encode(container, withheld);
     }
 
     Scope scope(OverlayNetwork overlay, List<IpAddress> client) {

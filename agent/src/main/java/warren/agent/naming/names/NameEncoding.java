@@ -7,7 +7,6 @@ import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
-import warren.agent.machine.dns.DnsQuery;
 import warren.cluster.node.NamedAddress;
 import warren.control.text.NameHash;
 import warren.net.IpAddress;
@@ -17,8 +16,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /// How a container's names are published.
 ///
@@ -58,6 +58,8 @@ final class NameEncoding {
     /// version 0.3.0 ignores those names.
     static final IpAddress NOWHERE = IpAddress.v4(0);
 
+    private static final String WITHHELD = ".x" + RESERVED;
+
     private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}");
 
     /// The greatest is usually the container's own name, which then needs no marker.
@@ -68,12 +70,16 @@ final class NameEncoding {
 
     private NameEncoding() {}
 
-    static List<NamedAddress> encode(Container container) {
+    /// @param withheld the [ContainerNames#dnsNames] that must not lead to the container
+    static List<NamedAddress> encode(Container container, Set<String> withheld) {
         String title = NamedAddress.ofTitle(container.title());
         List<String> names = new ArrayList<>(keys(container.names()));
         if (names.contains(title) && !title.equals(title(names))) {
             names.add(titleMarker(title));
         }
+        Set<String> withheldKeys =
+                withheld.stream().map(NameEncoding::key).collect(Collectors.toSet());
+        names.replaceAll(it -> withheldKeys.contains(it) ? withheld(it) : it);
         Optional.ofNullable(ServiceMarker.encode(container.names().project(), names))
                 .ifPresent(names::add);
         if (container.rule() != null) {
@@ -92,29 +98,28 @@ final class NameEncoding {
                         names.add(marker);
                     }
                 });
-        availability.shares().forEach(share -> names.add(ShareMarker.encode(share)));
+        if (withheld.isEmpty() || !container.names().data().hasRoutes()) {
+            availability.shares().forEach(share -> names.add(ShareMarker.encode(share)));
+        }
         return names.stream().map(name -> new NamedAddress(name, container.address())).toList();
     }
 
     /// The [#key]s of a container's name and aliases.
     static List<String> keys(ContainerNames names) {
-        return Stream.concat(Stream.of(names.title()), names.aliases().stream())
-                .map(name -> NamedAddress.ofTitle(name).replaceFirst("\\.$", ""))
-                .filter(DnsQuery::isName)
-                .map(NameEncoding::key)
-                .distinct()
-                .toList();
+        return names.dnsNames().stream().map(NameEncoding::key).toList();
     }
 
     /// When a node has more names than gossip carries, it omits those with the highest number.
-    static int omissionOrder(NamedAddress name) {
+    ///
+    /// @param isOfStopped whether the name matters only while a container is stopped
+    static int omissionOrder(NamedAddress name, boolean isOfStopped) {
         if (name.name().equals(HEALTHY)) {
             return 4;
         }
         if (SHORT_ID.matcher(name.name()).matches()) {
             return 3;
         }
-        if (ServiceMarker.isReservation(name.name())) {
+        if (isOfStopped) {
             return 2;
         }
         return ShareMarker.isMarker(name.name()) ? 1 : 0;
@@ -129,6 +134,23 @@ final class NameEncoding {
         return NamedAddress.isName(name) && !name.endsWith(RESERVED)
                 ? name
                 : NameHash.of(name, 16) + RESERVED;
+    }
+
+    /// What a container publishes in place of a name that must not lead to it.
+    ///
+    /// @param key see [#key]
+    static String withheld(String key) {
+        String marker = key + WITHHELD;
+        return marker.length() <= NamedAddress.MAX_LENGTH
+                ? marker
+                : NameHash.of(key, 12) + RESERVED + WITHHELD;
+    }
+
+    /// The inverse of [#withheld], except that a long name remains a hash; null for any other name.
+    static @Nullable String withheldKey(String marker) {
+        return marker.endsWith(WITHHELD)
+                ? marker.substring(0, marker.length() - WITHHELD.length())
+                : null;
     }
 
     private static String titleMarker(String title) {

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.holder.Contest;
+import warren.agent.naming.holder.NameClaim;
+import warren.cluster.node.Capability;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
@@ -68,6 +71,11 @@ final class NameTable {
     /// By [NameEncoding#key]. `db.main` is also listed under `.main`.
     private final Map<String, List<Entry>> index = new HashMap<>();
 
+    private final ClaimIndex claims = new ClaimIndex();
+
+    /// Changes whenever names or members change.
+    private long version;
+
     private NetworkMap map;
     private List<NamedAddress> own = List.of();
     private Map<NodeId, List<NamedAddress>> others = Map.of();
@@ -89,6 +97,7 @@ final class NameTable {
             return;
         }
 
+        version++;
         own = nextOwn;
         others = nextOthers;
         Set<NodeId> gone = new HashSet<>(nodes.keySet());
@@ -109,6 +118,7 @@ final class NameTable {
         remove(id);
         Node node = new Node(id, published);
         nodes.put(id, node);
+        claims.add(id, published);
         for (NamedAddress name : published) {
             Entry entry = new Entry(node, name.address());
             keys(name)
@@ -121,6 +131,7 @@ final class NameTable {
         if (node == null) {
             return;
         }
+        claims.remove(id, node.published);
         for (String key : node.published.stream().flatMap(NameTable::keys).distinct().toList()) {
             List<Entry> entries = entries(key);
             entries.removeIf(it -> it.node == node);
@@ -132,7 +143,7 @@ final class NameTable {
 
     private static Stream<String> keys(NamedAddress published) {
         String name = published.name();
-        if (ShareMarker.isMarker(name)) {
+        if (ShareMarker.isMarker(name) || NameClaim.isMarker(name)) {
             return Stream.empty(); // no query asks for it
         }
         return IntStream.range(0, name.endsWith(NameEncoding.RESERVED) ? 1 : name.length())
@@ -159,21 +170,106 @@ final class NameTable {
     ///
     /// @param client its Compose project may hide the services with this name in other projects
     synchronized List<Replica> replicas(String name, Scope.Network client, boolean withNodes) {
+        if (client.sight() == Scope.Sight.EVERYTHING) {
+            return toReplicas(withWithheld(NameEncoding.key(name)), name, client.matches(), false);
+        }
         List<Entry> entries = entries(NameEncoding.key(name));
         if (entries.isEmpty()) {
             return List.of();
         }
         String project = client.names().project().name();
+        entries = ofHolders(entries, name, project);
         if (!hasService(project, name)) {
             return toReplicas(entries, name, client.matches(), withNodes);
         }
         ServiceId own = ServiceId.hashed(project, name);
-
         return toReplicas(
                 entries.stream().filter(it -> !own.isNamesakeOf(it.service())).toList(),
                 name,
                 client.matches(),
                 false);
+    }
+
+    /// Leaves out the containers whose claim to the name has lost, or holds only for another
+    /// project.
+    private List<Entry> ofHolders(List<Entry> entries, String name, String project) {
+        Map<Integer, Contest> contests = claims.contests(name);
+        if (contests.isEmpty()) {
+            return entries;
+        }
+        List<Entry> kept = new ArrayList<>(entries);
+        contests.forEach(
+                (network, contest) -> {
+                    List<Contest.Entry> holders =
+                            contest.holdersFor(project.isEmpty() ? "" : ServiceId.hash(project));
+                    kept.removeIf(
+                            it ->
+                                    networkOf(it) == network
+                                            && !contest.leadsTo(
+                                                    it.node.id,
+                                                    it.service(),
+                                                    makesClaims(it.node.id),
+                                                    holders));
+                });
+        return kept;
+    }
+
+    private int networkOf(Entry entry) {
+        return map.cluster().network().around(entry.address).number();
+    }
+
+    private boolean makesClaims(NodeId node) {
+        Member member = map.member(node);
+        return member == null || member.record().supports(Capability.NAME_CLAIMS);
+    }
+
+    private List<Entry> withWithheld(String key) {
+        List<Entry> withheld = entries(NameEncoding.withheld(key));
+        return withheld.isEmpty()
+                ? entries(key)
+                : Stream.concat(entries(key).stream(), withheld.stream()).toList();
+    }
+
+    synchronized long version() {
+        return version;
+    }
+
+    /// The claims of all listed nodes to a name.
+    synchronized Contest contest(String name, int network) {
+        return claims.contests(name).getOrDefault(network, new Contest(List.of()));
+    }
+
+    /// Whether a container still publishes a name that another set of data has won.
+    synchronized boolean isSuperseded(String name, IpAddress address) {
+        Contest contest =
+                claims.contests(name).get(map.cluster().network().around(address).number());
+        Node owner = ownerOf(address);
+        return contest != null
+                && owner != null
+                && !contest.leadsTo(
+                        owner.id,
+                        owner.serviceOf(address),
+                        makesClaims(owner.id),
+                        contest.holders());
+    }
+
+    /// See [ClusterClaims#olderNodes].
+    synchronized List<NodeId> olderNodes(String name, int network, ServiceId scope) {
+        return entries(NameEncoding.key(name)).stream()
+                .filter(it -> !makesClaims(it.node.id) && counts(it, on -> on.number() == network))
+                .filter(it -> !isNode(it, name) && !scope.isNamesakeOf(it.service()))
+                .map(it -> it.node.id)
+                .distinct()
+                .toList();
+    }
+
+    /// The running containers from which a name is withheld.
+    synchronized List<PublishedContainer> withheld(
+            String name, Predicate<ContainerNetwork> networks) {
+        return entries(NameEncoding.withheld(NameEncoding.key(name))).stream()
+                .filter(it -> counts(it, networks))
+                .map(it -> it.node.at(it.address))
+                .toList();
     }
 
     private List<Replica> toReplicas(
@@ -197,9 +293,10 @@ final class NameTable {
         return replicas;
     }
 
-    /// The containers and devices with a [NameEncoding#key], whatever their health.
+    /// The containers and devices with a [NameEncoding#key], whatever their health, and even if the
+    /// name is withheld from them.
     synchronized List<IpAddress> all(String key, Predicate<ContainerNetwork> networks) {
-        return entries(key).stream()
+        return withWithheld(key).stream()
                 .filter(it -> counts(it, networks) && !isNode(it, key))
                 .map(Entry::address)
                 .toList();
@@ -260,7 +357,7 @@ final class NameTable {
     /// See [ServiceDirectory#serviceOf].
     synchronized @Nullable ServiceId serviceOf(NamedAddress client) {
         Node owner = ownerOf(client.address());
-        return owner != null && owner.at(client.address()).names().contains(client.name())
+        return owner != null && owner.at(client.address()).has(client.name())
                 ? owner.serviceOf(client.address())
                 : null;
     }

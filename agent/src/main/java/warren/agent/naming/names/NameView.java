@@ -28,21 +28,31 @@ public record NameView(NameTable table, Scope scope) {
         return scope.isEngineName(NamedAddress.ofTitle(name));
     }
 
-    /// Whether the name belongs to a service of the client's Compose project that does not run,
-    /// while another project's service has the same name.
+    /// Whether running containers have the name, but it must lead to none of them.
     public boolean isReserved(String name) {
         return Zone.isReserved(NamedAddress.ofTitle(name), table, scope);
     }
 
-    /// The containers that the name would lead to if the client's Compose project had no service of
-    /// that name.
-    public List<IpAddress> hiddenByProject(String name) {
+    /// The containers that have the name, but to which it does not lead for this client.
+    public List<IpAddress> hidden(String name) {
         List<IpAddress> seen = replicas(name);
         return Zone.containers(
-                        NamedAddress.ofTitle(name), table, scope.withoutProject(), Selection.EVERY)
+                        NamedAddress.ofTitle(name),
+                        table,
+                        scope.seeingEverything(),
+                        Selection.EVERY)
                 .stream()
                 .filter(it -> !seen.contains(it))
                 .toList();
+    }
+
+    /// Whether the client's Compose project has a service with this name, on any node.
+    public boolean isOwnService(String name) {
+        return scope.networks().stream()
+                .anyMatch(
+                        it ->
+                                table.hasService(
+                                        it.names().project().name(), NamedAddress.ofTitle(name)));
     }
 
     /// Whether only a suffix such as `.all` gives the name replicas, which DNS finds only with the

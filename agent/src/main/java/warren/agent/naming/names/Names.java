@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.Settings;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.machine.container.Container;
-import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.dns.DnsHandler;
@@ -29,7 +28,6 @@ import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.ClusterContainer;
 import warren.control.Diagnosis;
@@ -42,14 +40,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/// Service discovery: publishes the names of this node's containers and resolves names for them.
+/// Service discovery: resolves names for this node's containers.
 /// [#serve] runs on the reconcile loop; the other methods are thread-safe.
 public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     private static final Metric DNS_QUERIES_TOTAL =
@@ -68,7 +65,6 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     /// What users call the network of all containers that are not on an isolated one.
     public static final String COMMON_NETWORK = "warren";
 
-    private final Host host;
     private final LiveMap map;
     private final GossipLoop gossip;
     private final LiveDirectory directory = new LiveDirectory();
@@ -76,23 +72,23 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     private final QueryCounter queries = new QueryCounter();
     private final StableAddresses stable;
 
-    private volatile LocalNames local = LocalNames.NONE;
-    private final NameTable table;
-
-    /// Guarded by `this`.
-    private final ReservedServices services;
+    private final NamePublisher publisher;
 
     private final BiFunction<Container, IpAddress, CompletableFuture<?>> admission;
 
     /// @param admission completes once the access rule at an address is in force for a container
-    public Names(NodeCore core, BiFunction<Container, IpAddress, CompletableFuture<?>> admission)
+    public Names(
+            NodeCore core,
+            NamePublisher publisher,
+            BiFunction<Container, IpAddress, CompletableFuture<?>> admission)
             throws IOException {
         this.admission = admission;
-        this.host = core.host();
+        Host host = core.host();
+        this.publisher = publisher;
         this.map = core.map();
-        this.table = new NameTable(map.get());
+
         this.gossip = core.gossip();
-        this.services = new ReservedServices(core.files().directory());
+
         Zone zone = new Zone(core.cluster(), core.config().get(Settings.DNS_IPV6), new Random());
         var resolver = new Resolver(zone, directory, Resolver.MAX_DELAY);
         this.stable =
@@ -106,6 +102,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
                         queries.counting(confined(resolver)),
                         queries.counting(confined(new StableResolver(resolver, stable))));
         gossip.names().onChange(stable::wake);
+        publisher.onChange(stable::wake);
     }
 
     /// Keeps the queries of a container that has only internal networks on this host, as Docker
@@ -138,74 +135,38 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         registry.addMetrics(scrape -> scrape.addAll(DNS_QUERIES_TOTAL, queries.counts()));
     }
 
-    /// Publishes the names of the map's containers. Waits for neither the kernel nor a loop.
-    public synchronized void publish() {
-        NetworkMap now = map.get();
-        String name = NamedAddress.ofTitle(now.own().name());
-        IpAddress address = now.local().addresses().host();
-        NamedAddress self =
-                address != null && NamedAddress.isName(name)
-                        ? new NamedAddress(name, address)
-                        : null;
-        LocalNames next =
-                local.next(
-                        now.cluster().network(),
-                        now.local().containers().stream()
-                                .filter(
-                                        it ->
-                                                now.local().networks().displacedAt(it.address())
-                                                        == null)
-                                .toList(),
-                        now.local().admittedDevices(),
-                        self,
-                        new OwnMarkers(List.copyOf(services.markers())),
-                        host.nanoTime());
-        local = next;
-        gossip.names().publish(next.published()); // each time, because a busy loop may drop it
-        stable.wake();
-    }
-
-    /// Notes what exists in Docker, and returns whether this node's names have changed.
-    public synchronized boolean setContents(EngineContents contents) {
-        boolean changed = services.update(contents);
-        if (changed) {
-            publish();
-        }
-        return changed;
+    public NamePublisher publisher() {
+        return publisher;
     }
 
     /// Publishes the map's containers and answers their queries. Their links must be configured.
     public void serve() {
-        publish();
+        publisher.publish();
         stable.resume();
         LocalState now = map.get().local();
         listeners.serve(now.containers(), !now.devices().isEmpty());
     }
 
     private final class LiveDirectory implements Resolver.Directory {
-        /// Updated by the first query after a change.
         @Override
         public NameTable table() {
-            synchronized (table) { // so that older inputs never replace newer ones
-                Map<NodeId, List<NamedAddress>> others = gossip.names().all();
-                table.update(map.get(), local.published(), others);
-            }
-            return table;
+            return publisher.table();
         }
 
         @Override
         public Scope scope(List<IpAddress> client) {
-            return local.scope(map.get().cluster().network(), client);
+            return publisher.local().scope(map.get().cluster().network(), client);
         }
 
         @Override
         public boolean isStarting(List<IpAddress> client) {
-            return !Collections.disjoint(local.starting(), client);
+            return !Collections.disjoint(publisher.local().starting(), client);
         }
 
         @Override
         public CompletableFuture<?> admission(List<IpAddress> client, IpAddress target) {
-            Container source = local.source(map.get().cluster().network(), client, target);
+            Container source =
+                    publisher.local().source(map.get().cluster().network(), client, target);
             return source == null
                     ? CompletableFuture.completedFuture(true)
                     : admission.apply(source, target);
@@ -222,10 +183,17 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     /// @param client the addresses of a container or device on any node; empty for a node
     public NameView viewOf(List<IpAddress> client) {
         OverlayNetwork overlay = map.get().cluster().network();
-        Scope scope = client.isEmpty() ? Scope.HOST : local.scope(overlay, client);
+        Scope scope = client.isEmpty() ? Scope.HOST : publisher.local().scope(overlay, client);
         return new NameView(
                 directory.table(),
                 scope.networks().isEmpty() ? Scope.ofRemote(overlay, client) : scope);
+    }
+
+    /// One problem for each running container from which a name is withheld, on a client's
+    /// networks.
+    public List<Diagnosis> withheld(String name, NameView client) {
+        return new NameConflicts(client.table(), map.get())
+                .withheld(NamedAddress.ofTitle(name), client.scope()::includes);
     }
 
     /// Sends a real DNS query from inside a container. Blocks.
@@ -326,8 +294,8 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     }
 
     public List<ClusterContainer> containers() {
-        return new ContainerList(map.get(), gossip.networks().table())
-                .of(local, gossip.names().all());
+        return new ContainerList(map.get(), gossip.networks().table(), directory.table())
+                .of(publisher.local(), gossip.names().all());
     }
 
     /// Why this node's resolver does not serve its devices; null if it does.
@@ -341,14 +309,14 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         List<Diagnosis> all = new ArrayList<>();
         Stream.ofNullable(deviceProblem()).forEach(all::add);
         listeners.problems().forEach(cause -> all.add(DnsCheck.notListening(cause)));
-        for (Device device : local.devices().values()) {
+        for (Device device : publisher.local().devices().values()) {
             ContainerNetwork network = map.get().cluster().network().around(device.address());
             String name = NamedAddress.ofTitle(device.name());
             if (directory.table().find(name, network::equals, false).size() > 1) {
                 all.add(NameProblems.sharedWithDevice(device.name()));
             }
         }
-        long unnamed = local.missedNames(gossip.names().omitted());
+        long unnamed = publisher.local().missedNames(gossip.names().omitted());
         if (unnamed > 0) {
             all.add(NameProblems.tooMany(unnamed));
         }
@@ -357,7 +325,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
 
     /// Tests DNS from inside the containers, for `warren doctor`. Blocks.
     public List<CheckResult> check() {
-        return new DnsCheck(listeners).run(local);
+        return new DnsCheck(listeners).run(publisher.local());
     }
 
     /// To be called when the reconcile loop has ended.

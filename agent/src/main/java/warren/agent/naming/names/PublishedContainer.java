@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// What a node publishes for one address, decoded from the names that [NameEncoding] gives it. The
 /// names can arrive separately, so any of them may be missing. Immutable.
@@ -37,7 +38,35 @@ public record PublishedContainer(IpAddress address, List<String> names) {
 
     /// The container's own name; null if it has not arrived.
     @Nullable String title() {
-        return NameEncoding.title(names);
+        return NameEncoding.title(withWithheld());
+    }
+
+    /// The names as they would be if none were withheld.
+    private List<String> withWithheld() {
+        return names.stream()
+                .map(it -> Objects.requireNonNullElse(NameEncoding.withheldKey(it), it))
+                .toList();
+    }
+
+    /// Whether the container has a name, even if that name is withheld from it.
+    ///
+    /// @param key see [NameEncoding#key]
+    boolean has(String key) {
+        return names.contains(key) || names.contains(NameEncoding.withheld(key));
+    }
+
+    /// The names that lead to the container, without those that gossip carries only as a hash.
+    List<String> dnsNames() {
+        return names.stream().filter(it -> !it.endsWith(NameEncoding.RESERVED)).sorted().toList();
+    }
+
+    /// The same for the names that are withheld from the container.
+    List<String> withheldNames() {
+        return names.stream()
+                .flatMap(it -> Stream.ofNullable(NameEncoding.withheldKey(it)))
+                .filter(it -> !it.endsWith(NameEncoding.RESERVED))
+                .sorted()
+                .toList();
     }
 
     /// Whether the address is that of the node itself. A container with its node's name has a
@@ -82,7 +111,7 @@ public record PublishedContainer(IpAddress address, List<String> names) {
     /// Which of the names is the Compose service; null if none is.
     @Nullable String serviceName() {
         String hash = service().name();
-        return names.stream()
+        return withWithheld().stream()
                 .filter(it -> ServiceId.hash(it).equals(hash))
                 .findFirst()
                 .orElse(null);

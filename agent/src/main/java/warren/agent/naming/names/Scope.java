@@ -23,6 +23,13 @@ import java.util.stream.Stream;
 /// @param networks in the order in which they are searched
 /// @param hasIpv6 whether the client can use IPv6 addresses of the overlay
 record Scope(List<Network> networks, boolean hasIpv6) {
+    enum Sight {
+        ORDINARY,
+        /// Also the containers that the name must not lead to, but to which Docker's resolver would
+        /// lead.
+        EVERYTHING
+    }
+
     /// @param names the client's own on that network
     /// @param isDocker whether Docker attached the client
     /// @param address the client's own on that network; null unless the client is a container
@@ -30,7 +37,16 @@ record Scope(List<Network> networks, boolean hasIpv6) {
             Predicate<ContainerNetwork> matches,
             ContainerNames names,
             boolean isDocker,
-            @Nullable IpAddress address) {
+            @Nullable IpAddress address,
+            Sight sight) {
+        Network(
+                Predicate<ContainerNetwork> matches,
+                ContainerNames names,
+                boolean isDocker,
+                @Nullable IpAddress address) {
+            this(matches, names, isDocker, address, Sight.ORDINARY);
+        }
+
         static Network of(OverlayNetwork overlay, Container client) {
             ContainerNetwork own = overlay.around(client.address());
             return new Network(own::equals, client.names(), client.isDocker(), client.address());
@@ -40,12 +56,8 @@ record Scope(List<Network> networks, boolean hasIpv6) {
             return new Match(table.replicas(name, this, withNodes), address);
         }
 
-        private Network withoutProject() {
-            return new Network(
-                    matches,
-                    ContainerNames.of(names.title(), List.of(), names.network()),
-                    isDocker,
-                    address);
+        private Network seeingEverything() {
+            return new Network(matches, names, isDocker, address, Sight.EVERYTHING);
         }
     }
 
@@ -94,14 +106,9 @@ record Scope(List<Network> networks, boolean hasIpv6) {
                 true);
     }
 
-    /// Whether some names lead only to the client's own Compose project.
-    boolean hasProject() {
-        return networks.stream().anyMatch(it -> !it.names.project().name().isEmpty());
-    }
-
-    /// What any other container on the same networks can see.
-    Scope withoutProject() {
-        return new Scope(networks.stream().map(Network::withoutProject).toList(), hasIpv6);
+    /// See [Sight#EVERYTHING].
+    Scope seeingEverything() {
+        return new Scope(networks.stream().map(Network::seeingEverything).toList(), hasIpv6);
     }
 
     boolean includes(ContainerNetwork network) {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.base.config.Settings.Ipv6Answers;
 import warren.agent.machine.dns.DnsHeader;
 import warren.agent.machine.dns.DnsQuery;
@@ -16,6 +11,13 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.random.RandomGenerator;
 
 /// Builds the responses for the names and addresses of the overlay network. Thread-safe.
 final class Zone {
@@ -118,12 +120,11 @@ final class Zone {
         return found.isEmpty() && selector != null ? selector.find(table, scope) : found;
     }
 
-    /// Whether only other Compose projects have a running service with this name, although the name
-    /// belongs to the client's own project. Docker's resolver would return those other services.
+    /// Whether running containers have this name, but it must lead to none of them. Docker's
+    /// resolver would return those on its own host.
     static boolean isReserved(String name, NameTable table, Scope scope) {
-        return scope.hasProject()
-                && !scope.isEngineName(name)
-                && !containers(name, table, scope.withoutProject(), Selection.ALL).isEmpty()
+        return !scope.isEngineName(name)
+                && !containers(name, table, scope.seeingEverything(), Selection.ALL).isEmpty()
                 && containers(name, table, scope, Selection.ALL).isEmpty();
     }
 

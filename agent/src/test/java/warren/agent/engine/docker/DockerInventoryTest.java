@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.container.ServiceId;
 
@@ -74,7 +75,8 @@ class DockerInventoryTest {
                                 new Availability(true, Readiness.STARTING, List.of(), true),
                                 Map.of("db", "db", "sql", "db", "old", "db"),
                                 local,
-                                ComposeProject.NONE),
+                                ComposeProject.NONE,
+                                DataSet.NONE),
                         B,
                         new ContainerNames(
                                 "db",
@@ -83,7 +85,8 @@ class DockerInventoryTest {
                                 new Availability(true, Readiness.STARTING, List.of(), true),
                                 Map.of(),
                                 local,
-                                ComposeProject.NONE)),
+                                ComposeProject.NONE,
+                                DataSet.NONE)),
                 names());
     }
 

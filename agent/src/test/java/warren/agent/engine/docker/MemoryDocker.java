@@ -2,6 +2,20 @@
 package warren.agent.engine.docker;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.naming.discovery.OwnDescriptions;
+import warren.agent.reconcile.Attachments;
+import warren.control.Diagnosis;
+import warren.net.IpAddress;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,15 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
-import warren.agent.base.store.RuntimeBackup;
-import warren.agent.base.store.StateDirectory;
-import warren.agent.naming.discovery.OwnDescriptions;
-import warren.agent.reconcile.Attachments;
-import warren.control.Diagnosis;
 
 /// A Docker daemon in memory with the network `warren`, and the agent's [DockerWatch] for that
 /// daemon. Commands call the driver at once, but the watch learns of them only during [#pass].
@@ -34,6 +39,8 @@ public final class MemoryDocker implements AutoCloseable {
     private static final class Instance {
         final Map<String, String> labels;
         String networkMode = "warren";
+        List<String> aliases = List.of();
+        @Nullable String volume;
         boolean running;
 
         /// Null while it is disconnected.
@@ -126,6 +133,38 @@ public final class MemoryDocker implements AutoCloseable {
         container.options = options;
         containers.put(name, container);
         events.add(new DockerEvent("create", name, "", ""));
+    }
+
+    /// @param volume the name of a local volume; null for none
+    public void run(
+            String name, Map<String, String> labels, List<String> aliases, @Nullable String volume)
+            throws IOException {
+        create(name, labels, Map.of());
+        containers.get(name).aliases = aliases;
+        containers.get(name).volume = volume;
+        start(name);
+    }
+
+    public boolean isRunning(String name) {
+        return exists(name) && containers.get(name).running;
+    }
+
+    public IpAddress address(String name) {
+        return IpAddress.parse(containers.get(name).address.replace("/32", ""));
+    }
+
+    /// Ends all containers without a call to the driver, and returns the names of those that ran.
+    public List<String> powerOff() {
+        close();
+        List<String> ran = containers.keySet().stream().filter(this::isRunning).sorted().toList();
+        containers
+                .values()
+                .forEach(
+                        it -> {
+                            it.running = false;
+                            it.endpoint = "";
+                        });
+        return ran;
     }
 
     public void runSidecar(String name, String owner, Map<String, String> labels)
@@ -265,7 +304,18 @@ public final class MemoryDocker implements AutoCloseable {
         tree.putObject("State").put("Running", container.running);
         tree.putObject("HostConfig").put("NetworkMode", container.networkMode);
         tree.putObject("Config").set("Labels", JSON.valueToTree(container.labels));
+        if (container.volume != null) {
+            tree.withArray("Mounts")
+                    .addObject()
+                    .put("Type", "volume")
+                    .put("Name", container.volume)
+                    .put("Driver", "local")
+                    .put("Destination", "/data")
+                    .put("RW", true);
+        }
         if (container.options != null) {
+            tree.withObject("/NetworkSettings/Networks/warren")
+                    .set("Aliases", JSON.valueToTree(container.aliases));
             tree.withObject("/NetworkSettings/Networks/warren")
                     .set("DriverOpts", JSON.valueToTree(container.options));
         }

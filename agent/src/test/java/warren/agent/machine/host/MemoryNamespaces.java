@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.host;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.NftRuleset;
@@ -14,6 +10,12 @@ import warren.agent.machine.kernel.SocketTable;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// The network namespaces of a [MemoryHost]: their listening sockets, and what the loaded rulesets
 /// let pass between them.
@@ -29,6 +31,9 @@ public final class MemoryNamespaces {
 
     /// Each TCP connection that was tried from this host, as "SOURCE DESTINATION:PORT".
     public final List<String> attempts = new ArrayList<>();
+
+    /// The container of each request to reset accepted connections.
+    public final List<IpAddress> resets = new ArrayList<>();
 
     /// Whether the DNS queries of containers fail.
     public boolean dnsBlocked;

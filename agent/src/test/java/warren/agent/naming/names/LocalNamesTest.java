@@ -9,6 +9,7 @@ import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
@@ -42,7 +43,8 @@ final class LocalNamesTest {
                         passing,
                         Map.of(),
                         Set.of(),
-                        ComposeProject.NONE);
+                        ComposeProject.NONE,
+                        DataSet.NONE);
         return new Container(
                 "endpoint-" + name,
                 names,

@@ -18,6 +18,7 @@ import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.dns.DnsHeader;
@@ -122,7 +123,8 @@ class ResolverTest implements Resolver.Directory {
                         Availability.of(readiness),
                         Map.of(),
                         Set.of(),
-                        ComposeProject.NONE));
+                        ComposeProject.NONE,
+                        DataSet.NONE));
     }
 
     private static NodeRecord record(String name, int seed, String... blocks) {
@@ -152,7 +154,7 @@ class ResolverTest implements Resolver.Directory {
                         there,
                         List.of(),
                         new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
-                        new OwnMarkers(reserved),
+                        new OwnMarkers(List.of(), reserved, Map.of()),
                         0);
         NetworkMap map = TestMaps.of(self, member);
         NameTable table = new NameTable(map);
@@ -283,7 +285,8 @@ class ResolverTest implements Resolver.Directory {
                                 Availability.READY,
                                 Map.of("web", "api.v2"),
                                 Set.of("db"),
-                                ComposeProject.NONE)));
+                                ComposeProject.NONE,
+                                DataSet.NONE)));
         assertEquals("10.100.1.4", resolve("web", "A"));
         assertEquals("forwarded", resolve("db", "A"));
         assertEquals("10.100.1.3", resolve("db.warren", "A"));
@@ -482,7 +485,8 @@ class ResolverTest implements Resolver.Directory {
                         Availability.READY,
                         Map.of(),
                         Set.of(),
-                        project));
+                        project,
+                        DataSet.NONE));
     }
 
     @ParameterizedTest

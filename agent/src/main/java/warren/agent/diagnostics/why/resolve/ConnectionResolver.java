@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.resolve;
 
-import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.machine.dns.ResolverFiles;
 import warren.agent.membership.map.LiveMap;
+import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.names.Names;
 import warren.cluster.node.NamedAddress;
 import warren.control.Diagnosis;
@@ -14,6 +14,9 @@ import warren.control.RefusedException;
 import warren.control.Remedy;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
+
+import java.util.List;
+import java.util.function.Function;
 
 /// Decides where a name leads for one source, and explains a name that leads nowhere. Thread-safe.
 ///
@@ -101,7 +104,12 @@ public record ConnectionResolver(
                                         it ->
                                                 it.isolation() == null
                                                         && nodes.contains(it.address()));
-        return new Destinations(connections, inDns ? name + "." + Names.DOMAIN : null, List.of());
+        List<String> notes =
+                names.withheld(name, names.viewOf(List.of())).stream()
+                        .limit(2)
+                        .map(HolderProblems::note)
+                        .toList();
+        return new Destinations(connections, inDns ? name + "." + Names.DOMAIN : null, notes);
     }
 
     /// Resolves a name as the source would: first in its `/etc/hosts`, and then in DNS. Null if

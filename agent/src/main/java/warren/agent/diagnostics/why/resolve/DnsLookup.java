@@ -4,6 +4,7 @@ package warren.agent.diagnostics.why.resolve;
 import org.jspecify.annotations.Nullable;
 
 import warren.agent.machine.dns.DnsQuery;
+import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.names.NameView;
 import warren.agent.naming.names.Names;
 import warren.cluster.node.NamedAddress;
@@ -29,18 +30,7 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
             }
             if (view.isReserved(name)) {
                 refuseIfOnlyOnBridge(view, source, service);
-                throw Diagnosis.of(
-                                "%s can reach only its own Compose project's service %s, which is not running"
-                                        .formatted(source.name(), service.baseName()))
-                        .because("another project's service has the same name")
-                        .fix("start the service in the project of " + source.name())
-                        .fix(
-                                "if the project should use the other service, remove its own containers of "
-                                        + service.baseName()
-                                        + " on all nodes")
-                        .fix(
-                                "if both are replicas of one service that stores no data, give the projects the same name")
-                        .refusal();
+                throw reserved(view, source, service, name).refusal();
             }
             List<Target> replicas = targets.replicasAt(view.replicas(name), name);
             if (replicas.isEmpty()) {
@@ -59,6 +49,60 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
         return null;
     }
 
+    /// Explains a name that running containers have, but that leads to none of them.
+    private Diagnosis reserved(NameView view, Target source, Service service, String name) {
+        String base = service.baseName();
+        List<Diagnosis> withheld = names.withheld(base, view);
+        if (!withheld.isEmpty()) {
+            return withheld.getFirst();
+        }
+        if (view.isOwnService(base)) {
+            return Diagnosis.of(
+                            "%s can reach only its own Compose project's service %s, which is not running"
+                                    .formatted(source.name(), base))
+                    .because("another project's service has the same name")
+                    .fix("start the service in the project of " + source.name())
+                    .fix(
+                            "if the project should use the other service, remove its own containers of "
+                                    + base
+                                    + " on all nodes")
+                    .fix(
+                            "if both are replicas of one service that stores no data, give the projects the same name");
+        }
+        String hidden = titles(view.hidden(name), name);
+        return Diagnosis.of(
+                        "no running container holds the name %s for %s"
+                                .formatted(base, source.name()))
+                .because(
+                        hidden
+                                + " keeps data, and has lost the name or has it only within its Compose project")
+                .fix("start the container that holds the name, or use the container's own name")
+                .fix(
+                        "if the container has the right data, promote it on its node",
+                        "warren promote CONTAINER");
+    }
+
+    private String titles(List<IpAddress> addresses, String name) {
+        return NameList.of(
+                targets.replicasAt(addresses, name).stream().map(Target::title).toList(), 5);
+    }
+
+    /// Says which containers have the name although it does not lead to them.
+    private List<String> hiddenNotes(NameView view, Target source, String base, String name) {
+        List<String> notes = new ArrayList<>();
+        names.withheld(base, view).stream()
+                .limit(2)
+                .forEach(it -> notes.add(HolderProblems.note(it)));
+        List<IpAddress> foreign =
+                view.hidden(name).stream().filter(view::isInOtherProject).toList();
+        if (!foreign.isEmpty() && view.isOwnService(base)) {
+            notes.add(
+                    "the Compose project of %s has its own service %s, which hides %s"
+                            .formatted(source.name(), base, titles(foreign, name)));
+        }
+        return notes;
+    }
+
     private Destinations replicasOf(
             Target source, Service service, String name, List<Target> replicas, NameView view) {
         List<IpAddress> answer = view.answer(name);
@@ -74,15 +118,7 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
         if (!foreign.isEmpty()) {
             notes.add("the name leads to another Compose project: " + NameList.of(foreign, 5));
         }
-        List<String> hidden =
-                targets.replicasAt(view.hiddenByProject(name), name).stream()
-                        .map(Target::title)
-                        .toList();
-        if (!hidden.isEmpty()) {
-            notes.add(
-                    "the Compose project of %s has its own service %s, which hides %s"
-                            .formatted(source.name(), service.baseName(), NameList.of(hidden, 5)));
-        }
+        notes.addAll(hiddenNotes(view, source, service.baseName(), name));
         if (!unused.isEmpty()) {
             notes.add(
                     (isStable ? "the stable address" : "DNS")

@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.holder;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
+
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.naming.holder.NameClaim.Kind;
+import warren.agent.naming.holder.OwnName.Slot;
+import warren.cluster.node.NodeId;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Decides which names this node's sets of data hold. Not thread-safe.
+///
+/// A set gets a name only when it first starts and no other set holds the name, or from `warren
+/// promote`. The set keeps the name until it is removed, or until a claim with a higher priority
+/// appears. A name that was withheld once stays withheld.
+///
+/// Two live claims arise only from that command, or if the later claim's node could not know of the
+/// earlier claim. The priority then decides:
+///
+/// | The claim was made | Priority | Because |
+/// |---|---|---|
+/// | By the command, or with a majority of the nodes alive | The time in seconds | A majority knows
+/// the claims of all listed nodes, so an earlier claim is that of a forgotten node |
+/// | At the upgrade | 0 | |
+/// | Without a majority | The negated time | The holder was probably just out of reach |
+///
+/// A new claim also exceeds every claim to its name that this node knows, so wrong clocks matter
+/// only if it knows none.
+final class Arbiter {
+    /// A set that starts just after the holder's removal may not have heard of the removal yet, so
+    /// its names are decided again for this long.
+    static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /// Engines other than Docker do not report removals, so only this many stopped sets keep their
+    /// names.
+    static final int MAX_UNREPORTED = 256;
+
+    private final NodeId self;
+    private final InstantSource clock;
+
+    /// In the order in which the sets last ran.
+    private final SequencedMap<Slot, OwnName> names = new LinkedHashMap<>();
+
+    /// When each name that is still within [#GRACE_NANOS] was withheld.
+    private final Map<Slot, Long> withheldNanos = new HashMap<>();
+
+    /// The slots of each name, for the claims of this node's own sets.
+    private final Map<String, Set<Slot>> byName = new HashMap<>();
+
+    Arbiter(NodeId self, InstantSource clock, List<OwnName> saved) {
+        this.self = self;
+        this.clock = clock;
+        saved.forEach(this::put);
+    }
+
+    Arbiter(Arbiter original) {
+        this(original.self, original.clock, original.names());
+    }
+
+    List<OwnName> names() {
+        return List.copyOf(names.values());
+    }
+
+    @Nullable OwnName get(Slot slot) {
+        return names.get(slot);
+    }
+
+    boolean isEmpty() {
+        return names.isEmpty();
+    }
+
+    /// Whether the passing of time alone can change a decision.
+    boolean isUndecided() {
+        return !withheldNanos.isEmpty();
+    }
+
+    /// @param running the names of the running containers
+    /// @param isCurrent whether the other nodes' claims are known well enough to make a new claim
+    void update(
+            Map<Slot, Candidate> running,
+            EngineContents contents,
+            ClusterClaims cluster,
+            boolean isCurrent,
+            long nowNanos) {
+        releaseLostNames(running, contents);
+        for (OwnName name : names()) {
+            defend(name, cluster);
+        }
+        withheldNanos.entrySet().removeIf(it -> nowNanos - it.getValue() >= GRACE_NANOS);
+        for (Candidate candidate : running.values()) {
+            OwnName known = names.get(candidate.slot());
+            if (known != null && !isOpen(known, candidate)) {
+                put(
+                        new OwnName(
+                                known.slot(),
+                                candidate.container(),
+                                candidate.service(),
+                                known.claim(),
+                                known.veterans()));
+            } else if (known == null && !candidate.veterans().isEmpty()) {
+                OwnName inherited =
+                        candidate.with(
+                                claim(
+                                        candidate.slot(),
+                                        candidate.service(),
+                                        Kind.ALL,
+                                        NameClaim.INHERITED));
+                put(inherited);
+                defend(inherited, cluster);
+            } else if (isCurrent) {
+                admit(candidate, cluster, nowNanos);
+            }
+        }
+        names().stream()
+                .filter(it -> isUselessRelease(it, cluster))
+                .forEach(it -> remove(it.slot()));
+    }
+
+    /// Whether a running set counts as new for a name that it has had before.
+    private boolean isOpen(OwnName known, Candidate candidate) {
+        NameClaim claim = known.claim();
+        if (claim == null) {
+            return withheldNanos.containsKey(known.slot());
+        }
+        return !claim.isLive()
+                || (claim.isInherited()
+                        && Collections.disjoint(known.veterans(), candidate.instances()));
+    }
+
+    /// A stopped set keeps its names on a network. A running set has only the names of its
+    /// containers.
+    private void releaseLostNames(Map<Slot, Candidate> running, EngineContents contents) {
+        Map<String, Set<Integer>> networks =
+                running.keySet().stream()
+                        .collect(groupingBy(Slot::set, mapping(Slot::network, toSet())));
+        Set<String> unreported = new HashSet<>();
+        for (OwnName name : names().reversed()) {
+            Slot slot = name.slot();
+            boolean isLost;
+            Set<Integer> active = networks.get(slot.set());
+            if (active != null) {
+                isLost = !running.containsKey(slot) && active.contains(slot.network());
+            } else if (DataSet.isDocker(slot.set())) {
+                isLost = contents.isComplete() && isGone(name, contents);
+            } else {
+                unreported.add(slot.set());
+                isLost = unreported.size() > MAX_UNREPORTED;
+            }
+            if (isLost) {
+                release(name);
+            }
+        }
+    }
+
+    /// Whether a stopped set was removed, or its container was renamed.
+    private static boolean isGone(OwnName name, EngineContents contents) {
+        Set<String> containers = contents.dataSets().get(name.slot().set());
+        return containers == null
+                || (name.slot().name().equalsIgnoreCase(name.container())
+                        && !containers.isEmpty()
+                        && !containers.contains(name.container()));
+    }
+
+    /// Releases all names of a set.
+    void removeSet(String set) {
+        names().stream().filter(it -> it.slot().set().equals(set)).forEach(this::release);
+    }
+
+    private void release(OwnName name) {
+        NameClaim claim = name.claim();
+        if (claim == null) {
+            remove(name.slot());
+        } else {
+            names.put(name.slot(), name.with(claim.as(Kind.RELEASED)));
+        }
+    }
+
+    /// Whether no former holder is left that a released claim would have to stop.
+    private boolean isUselessRelease(OwnName name, ClusterClaims cluster) {
+        NameClaim claim = name.claim();
+        if (claim == null || claim.isLive()) {
+            return false;
+        }
+        var released = new Contest.Entry(self, claim);
+        Slot slot = name.slot();
+        return contest(slot, cluster).isBeaten(released)
+                || Stream.concat(
+                                cluster.of(slot.name(), slot.network()).stream(),
+                                cluster.ofForgotten(slot.name(), slot.network()).stream())
+                        .noneMatch(
+                                it ->
+                                        it.claim().isLive()
+                                                && it.competesWith(claim.scope())
+                                                && released.outranks(it));
+    }
+
+    /// Withholds a held name if another claim has won.
+    private void defend(OwnName name, ClusterClaims cluster) {
+        NameClaim claim = name.claim();
+        if (claim == null || !claim.isLive()) {
+            return;
+        }
+        var own = new Contest.Entry(self, claim);
+        Contest others = contest(name.slot(), cluster);
+        if (others.isBeaten(own)) {
+            names.put(name.slot(), name.with(null));
+        } else if (others.isConfined(own)) {
+            names.put(name.slot(), name.with(claim.as(Kind.PROJECT)));
+        }
+    }
+
+    private void admit(Candidate candidate, ClusterClaims cluster, long nowNanos) {
+        Slot slot = candidate.slot();
+        OwnName known = names.get(slot);
+        NameClaim previous = known == null ? null : known.claim();
+        Contest others = contest(slot, cluster);
+        // A released claim of this set stops the former holders, which have yet to withdraw.
+        Contest all =
+                previous == null || previous.isLive()
+                        ? others
+                        : others.with(new Contest.Entry(self, previous));
+        if (all.rivals(candidate.service()).isEmpty()
+                && cluster.olderNodes(slot.name(), slot.network(), candidate.service()).isEmpty()) {
+            boolean wasConfined = previous != null && previous.kind() == Kind.PROJECT;
+            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(others, candidate.service());
+            long now = clock.instant().getEpochSecond();
+            put(
+                    candidate.with(
+                            claim(
+                                    slot,
+                                    candidate.service(),
+                                    kind,
+                                    above(slot, cluster, cluster.hasMajority() ? now : -now))));
+            withheldNanos.remove(slot);
+        } else {
+            put(candidate.with(null));
+            withheldNanos.putIfAbsent(slot, nowNanos);
+        }
+    }
+
+    /// Gives a set a name, whoever holds that name.
+    void promote(OwnName name, ClusterClaims cluster) {
+        Slot slot = name.slot();
+        Contest others = contest(slot, cluster);
+        NameClaim held = name.isHeld() ? name.claim() : null;
+        ServiceId scope = scopeOfSuccessor(name, others);
+        Kind kind = held != null && held.kind() == Kind.ALL ? Kind.ALL : kindBeside(others, scope);
+        put(
+                name.with(
+                        claim(
+                                slot,
+                                scope,
+                                kind,
+                                above(slot, cluster, clock.instant().getEpochSecond()))));
+        withheldNanos.remove(slot);
+    }
+
+    /// A set that has a name only as an alias takes the place of one Compose service, so that the
+    /// same service of other projects keeps the name.
+    static ServiceId scopeOfSuccessor(OwnName name, Contest others) {
+        NameClaim claim = name.claim();
+        if (claim != null) {
+            return claim.scope();
+        }
+        if (name.service().name().equals(ServiceId.hash(name.slot().name()))) {
+            return name.service();
+        }
+        return new Contest(others.rivals(name.service()))
+                .holdersFor(name.service().project()).stream()
+                        .map(it -> it.claim().scope())
+                        .filter(it -> !it.equals(ServiceId.NONE))
+                        .findFirst()
+                        .orElse(name.service());
+    }
+
+    private static Kind kindBeside(Contest others, ServiceId scope) {
+        return others.namesakes(scope).stream().allMatch(others::isConfined)
+                ? Kind.ALL
+                : Kind.PROJECT;
+    }
+
+    /// A priority of at least `wanted` that exceeds all known claims, including the slot's own.
+    private long above(Slot slot, ClusterClaims cluster, long wanted) {
+        OwnName own = names.get(slot);
+        long highest =
+                Stream.of(
+                                contest(slot, cluster).entries().stream().map(Contest.Entry::claim),
+                                cluster.ofForgotten(slot.name(), slot.network()).stream()
+                                        .map(Contest.Entry::claim),
+                                Stream.ofNullable(own == null ? null : own.claim()))
+                        .flatMap(it -> it)
+                        .mapToLong(it -> it.priority() + 1)
+                        .reduce(wanted, Math::max);
+        return highest == NameClaim.INHERITED ? 1 : Math.min(highest, NameClaim.MAX_PRIORITY);
+    }
+
+    /// The claims of all other sets to a slot's name, on this node and on others.
+    Contest contest(Slot slot, ClusterClaims cluster) {
+        List<Contest.Entry> all = new ArrayList<>(cluster.of(slot.name(), slot.network()));
+        for (Slot other : byName.getOrDefault(slot.name(), Set.of())) {
+            NameClaim claim = Objects.requireNonNull(names.get(other)).claim();
+            if (claim != null && other.network() == slot.network() && !other.equals(slot)) {
+                all.add(new Contest.Entry(self, claim));
+            }
+        }
+        return new Contest(all);
+    }
+
+    private static NameClaim claim(Slot slot, ServiceId scope, Kind kind, long priority) {
+        return new NameClaim(NameClaim.key(slot.name()), slot.network(), scope, kind, priority);
+    }
+
+    private void put(OwnName name) {
+        names.putLast(name.slot(), name);
+        byName.computeIfAbsent(name.slot().name(), _ -> new HashSet<>()).add(name.slot());
+    }
+
+    private void remove(Slot slot) {
+        names.remove(slot);
+        withheldNanos.remove(slot);
+        byName.computeIfPresent(
+                slot.name(), (_, slots) -> slots.remove(slot) && slots.isEmpty() ? null : slots);
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.holder;
+
+import warren.agent.machine.container.ServiceId;
+import warren.cluster.node.NodeId;
+
+import java.util.List;
+
+/// What this node knows about the other nodes' claims.
+public interface ClusterClaims {
+    /// The claims of the other listed nodes, including dead nodes.
+    List<Contest.Entry> of(String name, int network);
+
+    /// The claims of forgotten nodes. They are void, but such a node may return.
+    List<Contest.Entry> ofForgotten(String name, int network);
+
+    /// The nodes on 0.3.0 that publish the name, other than for the same service of another
+    /// project. These nodes make no claims, so any of their containers may keep data.
+    List<NodeId> olderNodes(String name, int network, ServiceId scope);
+
+    /// Whether more than half of the listed nodes are alive, including this node.
+    boolean hasMajority();
+}

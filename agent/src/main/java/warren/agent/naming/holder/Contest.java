@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.holder;
+
+import warren.agent.machine.container.ServiceId;
+import warren.cluster.node.NodeId;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// All claims to one name on one network. Every node draws the same conclusions from the same
+/// claims. Immutable.
+public record Contest(List<Entry> entries) {
+    public record Entry(NodeId node, NameClaim claim) {
+        boolean outranks(Entry other) {
+            int byPriority = Long.compare(claim.priority(), other.claim.priority());
+            return byPriority > 0
+                    || (byPriority == 0 && !claim.isInherited() && node.compareTo(other.node) < 0);
+        }
+
+        /// Whether this claim and a claim with that scope cannot both hold the name.
+        public boolean competesWith(ServiceId scope) {
+            return !claim.scope().isNamesakeOf(scope);
+        }
+    }
+
+    Contest with(Entry added) {
+        return new Contest(Stream.concat(entries.stream(), Stream.of(added)).toList());
+    }
+
+    boolean isBeaten(Entry entry) {
+        return entries.stream()
+                .anyMatch(it -> it.competesWith(entry.claim.scope()) && it.outranks(entry));
+    }
+
+    /// The claims that hold the name, for all clients or for one project.
+    public List<Entry> holders() {
+        return entries.stream().filter(it -> it.claim.isLive() && !isBeaten(it)).toList();
+    }
+
+    /// The holders that keep a set with this scope from the name.
+    public List<Entry> rivals(ServiceId scope) {
+        return holders().stream().filter(it -> it.competesWith(scope)).toList();
+    }
+
+    /// The holders of other projects that have the same service.
+    List<Entry> namesakes(ServiceId scope) {
+        return holders().stream().filter(it -> !it.competesWith(scope)).toList();
+    }
+
+    /// Whether a holder must leave the clients outside its project to another project. If two
+    /// projects already shared the name at the upgrade, neither is known to be right.
+    boolean isConfined(Entry holder) {
+        return holder.claim.kind() == NameClaim.Kind.PROJECT
+                || namesakes(holder.claim.scope()).stream()
+                        .anyMatch(
+                                it ->
+                                        (it.claim.kind() == NameClaim.Kind.ALL
+                                                        && it.outranks(holder))
+                                                || (it.claim.isInherited()
+                                                        && holder.claim.isInherited()));
+    }
+
+    /// The claims to whose containers the name leads.
+    ///
+    /// @param project the hash of the client's Compose project; empty if it has none
+    public List<Entry> holdersFor(String project) {
+        List<Entry> holders = holders();
+        List<Entry> own =
+                holders.stream()
+                        .filter(
+                                it ->
+                                        !project.isEmpty()
+                                                && it.claim.scope().project().equals(project))
+                        .toList();
+        return own.isEmpty() ? holders.stream().filter(it -> !isConfined(it)).toList() : own;
+    }
+
+    /// Whether the name leads to a container that publishes it. The container's node withdraws a
+    /// name that it has lost, but only once that node runs and has heard of the winner.
+    ///
+    /// @param service the container's Compose service
+    /// @param makesClaims false if the container's node is on 0.3.0
+    /// @param holders the result of [#holdersFor] for the client
+    public boolean leadsTo(
+            NodeId node, ServiceId service, boolean makesClaims, List<Entry> holders) {
+        if (!makesClaims) {
+            return rivals(service).stream().allMatch(it -> it.claim.isInherited());
+        }
+        List<Entry> onNode =
+                entries.stream().filter(it -> it.node.equals(node) && it.claim.isLive()).toList();
+        List<Entry> exact = onNode.stream().filter(it -> it.claim.scope().equals(service)).toList();
+        return onNode.isEmpty() || !Collections.disjoint(exact.isEmpty() ? onNode : exact, holders);
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.holder;
+
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.ServiceId;
+import warren.control.text.NameHash;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// A set of data's claim to a name, as other nodes see it. Immutable.
+///
+/// Gossip carries the claim as the name `KEY-NETWORK-KINDPRIORITY[-SCOPE].h.w.invalid`.
+///
+/// @param key see [#key(String)]
+/// @param network the number of the network
+/// @param scope the Compose service for which the set holds the name, as [ServiceId#hashed] returns
+/// it. The same service of another project may hold the name too
+/// @param priority the higher one wins; see [Arbiter]
+public record NameClaim(String key, int network, ServiceId scope, Kind kind, long priority) {
+    /// The priority of the containers that ran when their node was upgraded from 0.3.0. These
+    /// claims do not compete with each other.
+    public static final long INHERITED = 0;
+
+    private static final String SUFFIX = ".h.w.invalid";
+    private static final int RADIX = 36;
+
+    /// Makes the priority a positive number of seven digits.
+    private static final long OFFSET = 1L << 35;
+
+    static final long MAX_PRIORITY = OFFSET - 1;
+
+    private static final Pattern MARKER =
+            Pattern.compile(
+                    "([0-9a-f]{12})-([0-9]{1,5})-([apr])([0-9a-z]{1,7})(?:-([0-9a-f]{8})([0-9a-f]{8}))?"
+                            + Pattern.quote(SUFFIX));
+
+    public enum Kind {
+        /// The name leads to the set for all clients, except those of a project with its own set.
+        ALL('a'),
+        /// The name leads to the set only for the clients of its own project.
+        PROJECT('p'),
+        /// The set was removed. The claim stays until the nodes of former holders have withdrawn
+        /// theirs.
+        RELEASED('r');
+
+        private final char letter;
+
+        Kind(char letter) {
+            this.letter = letter;
+        }
+    }
+
+    /// @param name in lower case
+    public static String key(String name) {
+        return NameHash.of(name, 6);
+    }
+
+    public String encode() {
+        String service = scope.equals(ServiceId.NONE) ? "" : "-" + scope.project() + scope.name();
+        return key
+                + "-"
+                + network
+                + "-"
+                + kind.letter
+                + Long.toString(priority + OFFSET, RADIX)
+                + service
+                + SUFFIX;
+    }
+
+    public static boolean isMarker(String name) {
+        return name.endsWith(SUFFIX);
+    }
+
+    /// Null for any other name.
+    public static @Nullable NameClaim parse(String name) {
+        if (!isMarker(name)) {
+            return null;
+        }
+        Matcher parts = MARKER.matcher(name);
+        if (!parts.matches()) {
+            return null;
+        }
+        return new NameClaim(
+                parts.group(1),
+                Integer.parseInt(parts.group(2)),
+                parts.group(5) == null
+                        ? ServiceId.NONE
+                        : new ServiceId(parts.group(5), parts.group(6)),
+                Stream.of(Kind.values())
+                        .filter(it -> it.letter == parts.group(3).charAt(0))
+                        .findFirst()
+                        .orElseThrow(),
+                Math.min(Long.parseLong(parts.group(4), RADIX) - OFFSET, MAX_PRIORITY));
+    }
+
+    public boolean isLive() {
+        return kind != Kind.RELEASED;
+    }
+
+    public boolean isInherited() {
+        return priority == INHERITED;
+    }
+
+    NameClaim as(Kind next) {
+        return new NameClaim(key, network, scope, next, priority);
+    }
+}

@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.holder;
+
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.base.store.StateFile;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.host.Host;
+import warren.agent.membership.feature.NodeCore;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.RefusedException;
+import warren.control.text.NameList;
+import warren.net.IpAddress;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Keeps the [Arbiter]'s decisions on disk, and tells which names of this node's containers may be
+/// published. Not thread-safe.
+public final class NameHolders {
+    private static final Logger LOG = System.getLogger(NameHolders.class.getName());
+
+    /// How long a node waits for a peer before it relies on the claims that it has stored.
+    public static final Duration PEER_TIMEOUT = Duration.ofSeconds(30);
+
+    /// Exists once that wait has ended, until the host reboots.
+    private static final String WAITED = "names-checked";
+
+    private final Host host;
+    private final OverlayNetwork overlay;
+    private final StateFile<List<OwnName>> file;
+    private final StateFile<Boolean> waitedSinceBoot;
+
+    private final FormerHolders formerHolders;
+    private final long startNanos;
+
+    private Arbiter arbiter;
+    private boolean hasWaited;
+    private boolean mayPublish;
+
+    /// The sets that need not wait, because the operator has chosen them.
+    private final Set<String> promoted = new HashSet<>();
+
+    private boolean isSaved = true;
+    private List<Container> containers = List.of();
+    private Map<OwnName.Slot, Candidate> running = Map.of();
+
+    public NameHolders(NodeCore core) {
+        this.host = core.host();
+        this.overlay = core.cluster().network();
+        this.file = OwnNamesFile.in(core.files().directory(), core.self());
+        this.waitedSinceBoot =
+                new StateFile<>(
+                        RuntimeBackup.in(core.config().runDirectory()).directory(),
+                        WAITED,
+                        false,
+                        _ -> true,
+                        _ -> new byte[0]);
+        // Without the file, each set counts as new, and so yields to any holder.
+        this.arbiter = new Arbiter(core.self(), host, file.loadOrEmpty());
+        this.formerHolders = new FormerHolders(host, core.cluster().id());
+        this.mayPublish = waitedSinceBoot.loadOrEmpty();
+        this.startNanos = host.nanoTime();
+    }
+
+    /// Whether no container on this node keeps data, or has kept data under a name that it still
+    /// claims.
+    public boolean isEmpty() {
+        return arbiter.isEmpty() && running.isEmpty();
+    }
+
+    /// Lets time pass, and returns whether [#update] is due although no container or claim has
+    /// changed.
+    ///
+    /// @param hasCaughtUp whether this node has compared its names with a peer since the agent
+    /// started, or has no peer
+    public boolean poll(boolean hasCaughtUp) {
+        boolean endsWait =
+                !hasWaited
+                        && (hasCaughtUp || host.nanoTime() - startNanos >= PEER_TIMEOUT.toNanos());
+        if (endsWait) {
+            hasWaited = true;
+            mayPublish = true;
+            waitedSinceBoot.trySave(true);
+        }
+        return endsWait || arbiter.isUndecided() || !isSaved;
+    }
+
+    /// See [FormerHolders#endConnections].
+    public void endConnections() {
+        formerHolders.endConnections(containers);
+    }
+
+    public void update(List<Container> attached, EngineContents contents, ClusterClaims cluster) {
+        containers = attached;
+        running = Candidate.of(attached, overlay);
+        for (Container container : attached) {
+            if (!container.isDocker() && !container.names().data().exists()) {
+                arbiter.removeSet(DataSet.ofName(container.title()).id()); // its option is gone
+            }
+        }
+        List<OwnName> before = arbiter.names();
+        arbiter.update(running, contents, cluster, hasWaited, host.nanoTime());
+        for (OwnName old : before) {
+            OwnName now = arbiter.get(old.slot());
+            if (old.isHeld() && now != null && now.isWithheld()) {
+                LOG.log(
+                        Level.WARNING,
+                        "name withheld name={0} container={1}",
+                        old.slot().name(),
+                        old.container());
+                formerHolders.add(old.slot().set());
+            }
+        }
+        isSaved = file.trySave(arbiter.names());
+    }
+
+    /// Notes that a container outside Docker is gone for good. Call [#update] next.
+    public void removed(String container) {
+        arbiter.removeSet(DataSet.ofName(container).id());
+    }
+
+    /// The claims for gossip.
+    ///
+    /// @param ofRunning whether to return those of running containers, or else all others
+    public List<String> markers(boolean ofRunning) {
+        return arbiter.names().reversed().stream()
+                .filter(it -> running.containsKey(it.slot()) == ofRunning)
+                .flatMap(it -> Stream.ofNullable(it.claim()))
+                .map(NameClaim::encode)
+                .toList();
+    }
+
+    /// The names of each running container that must not lead to it now.
+    public Map<IpAddress, Set<String>> withheld() {
+        Map<IpAddress, Set<String>> all = new HashMap<>();
+        for (Container container : containers) {
+            DataSet data = container.names().data();
+            int network = overlay.around(container.address()).number();
+            for (String name :
+                    data.exists() ? Candidate.contestedNames(container) : List.<String>of()) {
+                OwnName own = arbiter.get(new OwnName.Slot(data.id(), network, name));
+                // An inherited container has run since before the agent, so its names are published
+                // already.
+                if (own == null
+                        || !own.isHeld()
+                        || !(mayPublish || data.isInherited() || promoted.contains(data.id()))) {
+                    all.computeIfAbsent(container.address(), _ -> new TreeSet<>()).add(name);
+                }
+            }
+        }
+        return all;
+    }
+
+    /// The decided names of this node's sets, without those of removed sets.
+    public List<OwnName> names() {
+        return arbiter.names().stream().filter(it -> it.isHeld() || it.isWithheld()).toList();
+    }
+
+    public boolean isRunning(OwnName name) {
+        return running.containsKey(name.slot());
+    }
+
+    /// The other sets' claims that keep a set from one of its names, or that share the name with
+    /// it.
+    public List<Contest.Entry> rivals(OwnName name, ClusterClaims cluster) {
+        NameClaim claim = name.claim();
+        return arbiter.contest(name.slot(), cluster)
+                .rivals(claim == null ? name.service() : claim.scope());
+    }
+
+    /// The claims that lose if a set is promoted.
+    public List<Contest.Entry> displacedBy(OwnName name, ClusterClaims cluster) {
+        Contest others = arbiter.contest(name.slot(), cluster);
+        return others.rivals(Arbiter.scopeOfSuccessor(name, others));
+    }
+
+    /// The names of the set that a container's name or one of its other names identifies; empty if
+    /// there is none.
+    ///
+    /// @throws RefusedException if several sets on this node have the name
+    public List<OwnName> find(String wanted) throws RefusedException {
+        List<OwnName> all = new ArrayList<>(names());
+        running.values().stream()
+                .filter(it -> arbiter.get(it.slot()) == null)
+                .forEach(it -> all.add(it.with(null)));
+        List<OwnName> matches =
+                all.stream().filter(it -> it.container().equalsIgnoreCase(wanted)).toList();
+        if (matches.isEmpty()) {
+            matches = all.stream().filter(it -> it.slot().name().equalsIgnoreCase(wanted)).toList();
+        }
+        Set<String> sets = matches.stream().map(it -> it.slot().set()).collect(Collectors.toSet());
+        if (sets.size() > 1) {
+            throw RefusedException.of(
+                    "several containers on this node have the name "
+                            + wanted
+                            + ": "
+                            + NameList.of(
+                                    matches.stream()
+                                            .map(OwnName::container)
+                                            .distinct()
+                                            .sorted()
+                                            .toList(),
+                                    5),
+                    "give the container's own name");
+        }
+        return all.stream().filter(it -> sets.contains(it.slot().set())).toList();
+    }
+
+    /// Gives a set all its names. Call [#update] next.
+    ///
+    /// @param set the result of [#find]
+    public void promote(List<OwnName> set, ClusterClaims cluster) throws IOException {
+        // Fails before anything changes if the disk is full, because a reboot would undo the step.
+        var trial = new Arbiter(arbiter);
+        set.forEach(it -> trial.promote(it, cluster));
+        file.save(trial.names());
+        arbiter = trial;
+        promoted.add(set.getFirst().slot().set());
+        formerHolders.remove(set.getFirst().slot().set());
+        LOG.log(Level.INFO, "container promoted name={0}", set.getFirst().container());
+    }
+}

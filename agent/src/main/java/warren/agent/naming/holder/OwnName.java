@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.holder;
+
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.ServiceId;
+
+import java.util.Set;
+
+/// A name of one of this node's sets of data, and what has been decided about it. Immutable.
+///
+/// @param container the name of a container of the set
+/// @param claim null if the name is withheld
+/// @param veterans the [DataSet#instance]s for which the claim is [NameClaim#INHERITED]
+public record OwnName(
+        Slot slot,
+        String container,
+        ServiceId service,
+        @Nullable NameClaim claim,
+        Set<String> veterans) {
+
+    /// @param set the [DataSet#id]
+    /// @param network the number of the network
+    /// @param name in lower case
+    public record Slot(String set, int network, String name) {}
+
+    public boolean isHeld() {
+        return claim != null && claim.isLive();
+    }
+
+    public boolean isWithheld() {
+        return claim == null;
+    }
+
+    OwnName with(@Nullable NameClaim next) {
+        return new OwnName(
+                slot,
+                container,
+                service,
+                next,
+                next != null && next.isInherited() ? veterans : Set.of());
+    }
+}

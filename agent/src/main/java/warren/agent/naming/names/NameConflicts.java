@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import org.jspecify.annotations.Nullable;
+
+import warren.agent.machine.container.ServiceId;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.holder.ClusterClaims;
+import warren.agent.naming.holder.Contest;
+import warren.agent.naming.holder.HolderProblems;
+import warren.agent.naming.holder.NameClaim;
+import warren.agent.naming.holder.NameHolders;
+import warren.agent.naming.holder.OwnName;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.control.Diagnosis;
+import warren.control.Promotion;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Finds the names that two sets of data have, and says which set holds them.
+record NameConflicts(NameTable table, NetworkMap map) {
+
+    /// The conflicts in which one of this node's sets takes part.
+    List<Diagnosis> of(NameHolders holders, ClusterClaims claims) {
+        Map<Withheld, Set<String>> withheld = new LinkedHashMap<>();
+        Map<Shared, Set<String>> shared = new LinkedHashMap<>();
+        for (OwnName own : holders.names()) {
+            String name = own.slot().name();
+            int network = own.slot().network();
+            NameClaim claim = own.claim();
+            if (claim == null) {
+                if (holders.isRunning(own)) {
+                    add(
+                            withheld,
+                            new Withheld(
+                                    own.container(),
+                                    map.own().name(),
+                                    holderNode(
+                                            holders.rivals(own, claims),
+                                            name,
+                                            network,
+                                            own.service())),
+                            name);
+                }
+                continue;
+            }
+            for (PublishedContainer other : table.withheld(name, it -> it.number() == network)) {
+                if (!isLocal(other) && !claim.scope().isNamesakeOf(other.service())) {
+                    add(
+                            withheld,
+                            new Withheld(title(other), nodeOf(other), map.own().name()),
+                            name);
+                }
+            }
+            List<String> older =
+                    claims.olderNodes(name, network, claim.scope()).stream()
+                            .map(this::name)
+                            .toList();
+            List<String> others =
+                    holders.rivals(own, claims).stream()
+                            .filter(it -> claim.isInherited() && it.claim().isInherited())
+                            .map(it -> name(it.node()))
+                            .toList();
+            if (!older.isEmpty() || !others.isEmpty()) {
+                add(
+                        shared,
+                        new Shared(
+                                own.container(),
+                                Stream.concat(others.stream(), older.stream())
+                                        .distinct()
+                                        .sorted()
+                                        .toList(),
+                                claim.isInherited()),
+                        name);
+            }
+        }
+        List<Diagnosis> all = new ArrayList<>();
+        withheld.forEach((it, names) -> all.add(it.describe(names)));
+        shared.forEach(
+                (it, names) ->
+                        all.add(
+                                it.isInherited
+                                        ? HolderProblems.shared(
+                                                it.container, map.own().name(), names, it.nodes)
+                                        : HolderProblems.sharedWithOlderNode(
+                                                it.container, names, it.nodes)));
+        return all;
+    }
+
+    /// @param holder the node of the set that holds the name; null if no set does
+    private record Withheld(String container, String node, @Nullable String holder) {
+        Diagnosis describe(Set<String> names) {
+            return HolderProblems.withheld(container, node, names, holder);
+        }
+    }
+
+    private record Shared(String container, List<String> nodes, boolean isInherited) {}
+
+    private static <K> void add(Map<K, Set<String>> all, K conflict, String name) {
+        all.computeIfAbsent(conflict, _ -> new TreeSet<>()).add(name);
+    }
+
+    /// One problem for each running container from which a name is withheld.
+    List<Diagnosis> withheld(String name, Predicate<ContainerNetwork> networks) {
+        return table.withheld(name, networks).stream()
+                .map(
+                        it -> {
+                            int network = map.cluster().network().around(it.address()).number();
+                            List<Contest.Entry> holders =
+                                    table.contest(name, network).rivals(it.service());
+                            return new Withheld(
+                                    title(it),
+                                    nodeOf(it),
+                                    holderNode(holders, name, network, it.service()));
+                        })
+                .distinct()
+                .map(it -> it.describe(Set.of(name)))
+                .toList();
+    }
+
+    /// What `warren promote` is about to change.
+    Promotion promotion(List<OwnName> set, NameHolders holders, ClusterClaims claims) {
+        Set<String> names = new TreeSet<>();
+        Set<String> former = new TreeSet<>();
+        Set<String> older = new TreeSet<>();
+        for (OwnName own : set) {
+            names.add(own.slot().name());
+            holders.displacedBy(own, claims).forEach(it -> former.add(name(it.node())));
+            claims.olderNodes(own.slot().name(), own.slot().network(), own.service())
+                    .forEach(it -> older.add(name(it)));
+        }
+        boolean changed = !former.isEmpty() || set.stream().anyMatch(OwnName::isWithheld);
+        return new Promotion(
+                set.getFirst().container(),
+                List.copyOf(names),
+                List.copyOf(former),
+                List.copyOf(older),
+                changed);
+    }
+
+    Diagnosis nothingToPromote(String wanted) {
+        List<String> nodes =
+                table.withheld(NamedAddress.ofTitle(wanted), _ -> true).stream()
+                        .map(this::nodeOf)
+                        .distinct()
+                        .toList();
+        return HolderProblems.nothingToPromote(wanted, nodes);
+    }
+
+    private @Nullable String holderNode(
+            List<Contest.Entry> holders, String name, int network, ServiceId service) {
+        return Stream.concat(
+                        holders.stream().map(Contest.Entry::node),
+                        table.olderNodes(name, network, service).stream())
+                .findFirst()
+                .map(this::name)
+                .orElse(null);
+    }
+
+    private static String title(PublishedContainer container) {
+        return Objects.requireNonNullElse(container.title(), container.address().toString());
+    }
+
+    private boolean isLocal(PublishedContainer container) {
+        return map.container(container.address()) != null;
+    }
+
+    private String nodeOf(PublishedContainer container) {
+        NodeId owner = map.owner(container.address());
+        return name(owner == null || isLocal(container) ? map.own().id() : owner);
+    }
+
+    private String name(NodeId node) {
+        return node.equals(map.own().id()) ? map.own().name() : map.name(node);
+    }
+}

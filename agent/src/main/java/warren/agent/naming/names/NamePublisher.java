@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.names;
+
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.host.Host;
+import warren.agent.membership.feature.Check;
+import warren.agent.membership.feature.Feature;
+import warren.agent.membership.feature.NodeCore;
+import warren.agent.membership.feature.Registry;
+import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.member.NameReplica;
+import warren.agent.naming.holder.NameHolders;
+import warren.agent.naming.holder.OwnName;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.control.Diagnosis;
+import warren.control.Promotion;
+import warren.control.Routes;
+import warren.net.IpAddress;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/// Decides which names this node publishes, and keeps the table of all nodes' names. Thread-safe.
+public final class NamePublisher implements Feature {
+    private final Host host;
+    private final LiveMap map;
+    private final NameReplica gossip;
+    private final NameTable table;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile LocalNames local = LocalNames.NONE;
+    private volatile boolean hasData;
+    private volatile List<Diagnosis> conflicts = List.of();
+
+    // Guarded by `this`.
+    private final ReservedServices services;
+    private final NameHolders holders;
+    private EngineContents contents = EngineContents.UNKNOWN;
+    private boolean hasPublished;
+
+    /// The [NameTable#version] that the holders have last seen.
+    private long decidedVersion;
+
+    public NamePublisher(NodeCore core) {
+        this.host = core.host();
+        this.map = core.map();
+        this.gossip = core.gossip().names();
+        this.table = new NameTable(map.get());
+        this.services = new ReservedServices(core.files().directory());
+        this.holders = new NameHolders(core);
+    }
+
+    @Override
+    public void register(Registry registry) {
+        registry.addRoute(Routes.PROMOTE, request -> promote(request.name()));
+        registry.addFindings(Check.CONTAINERS, () -> conflicts);
+    }
+
+    /// @param published runs after this node's names may have changed, and must not block
+    void onChange(Runnable published) {
+        listeners.add(published);
+    }
+
+    LocalNames local() {
+        return local;
+    }
+
+    /// Updated by the first call after a change.
+    NameTable table() {
+        synchronized (table) { // so that older inputs never replace newer ones
+            Map<NodeId, List<NamedAddress>> others = gossip.all();
+            table.update(map.get(), local.published(), others);
+        }
+        return table;
+    }
+
+    /// Whether [#poll] must follow each change of other nodes' names.
+    public boolean hasData() {
+        return hasData;
+    }
+
+    /// Publishes the names of the map's containers. Waits for neither the kernel nor a loop.
+    public synchronized void publish() {
+        NetworkMap now = map.get();
+        List<Container> containers = connected(now);
+        publish(now, containers, decide(containers));
+    }
+
+    private static List<Container> connected(NetworkMap now) {
+        return now.local().containers().stream()
+                .filter(it -> now.local().networks().displacedAt(it.address()) == null)
+                .toList();
+    }
+
+    private OwnMarkers decide(List<Container> containers) {
+        if (!holders.isEmpty() || containers.stream().anyMatch(it -> it.names().data().exists())) {
+            boolean _ = holders.poll(hasCaughtUp()); // before the claims are read
+            KnownClaims claims = claims();
+            decidedVersion = claims.table().version();
+            holders.update(containers, contents, claims);
+            conflicts = new NameConflicts(claims.table(), claims.map()).of(holders, claims);
+        }
+        hasData = !holders.isEmpty();
+        List<String> others =
+                Stream.concat(holders.markers(false).stream(), services.markers().stream())
+                        .toList();
+        return new OwnMarkers(holders.markers(true), others, holders.withheld());
+    }
+
+    private boolean hasCaughtUp() {
+        return gossip.isConfirmed() || map.get().peers().isEmpty();
+    }
+
+    private KnownClaims claims() {
+        return new KnownClaims(table(), map.get(), gossip.all());
+    }
+
+    private void publish(NetworkMap now, List<Container> containers, OwnMarkers markers) {
+        String name = NamedAddress.ofTitle(now.own().name());
+        IpAddress address = now.local().addresses().host();
+        NamedAddress self =
+                address != null && NamedAddress.isName(name)
+                        ? new NamedAddress(name, address)
+                        : null;
+        local =
+                local.next(
+                        now.cluster().network(),
+                        containers,
+                        now.local().admittedDevices(),
+                        self,
+                        markers,
+                        host.nanoTime());
+        hasPublished = true;
+        gossip.publish(local.published()); // each time, because a busy loop may drop it
+        listeners.forEach(Runnable::run);
+    }
+
+    /// Reacts to other nodes' claims and to the passing of time. Call it at least every second, on
+    /// a platform thread.
+    public synchronized void poll() {
+        boolean isDue = holders.poll(hasCaughtUp());
+        if (hasPublished && hasData && (isDue || table().version() != decidedVersion)) {
+            NetworkMap now = map.get();
+            List<Container> containers = connected(now);
+            OwnMarkers markers = decide(containers);
+            if (!markers.equals(local.markers())) {
+                publish(now, containers, markers);
+            }
+        }
+        holders.endConnections();
+    }
+
+    /// Notes what exists in Docker, and returns whether that has changed.
+    public synchronized boolean setContents(EngineContents next) {
+        boolean changed = !next.equals(contents);
+        contents = next;
+        if (services.update(next) || (changed && hasData)) {
+            publish();
+        }
+        return changed;
+    }
+
+    /// Releases the names of a container outside Docker, which is detached for good.
+    public synchronized void removed(String container) {
+        if (hasData) {
+            holders.removed(container);
+            publish();
+        }
+    }
+
+    private synchronized Promotion promote(String wanted) throws IOException {
+        publish();
+        List<OwnName> set = holders.find(wanted);
+        KnownClaims claims = claims();
+        var report = new NameConflicts(claims.table(), claims.map());
+        if (set.isEmpty()) {
+            throw report.nothingToPromote(wanted).refusal();
+        }
+        Promotion result = report.promotion(set, holders, claims);
+        holders.promote(set, claims);
+        publish();
+        return result;
+    }
+}

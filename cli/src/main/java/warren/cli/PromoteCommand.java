@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import warren.control.PromoteRequest;
+import warren.control.Promotion;
+import warren.control.Routes;
+
+import java.io.IOException;
+import java.util.List;
+
+/// `warren promote`: moves names to a container that keeps data.
+final class PromoteCommand {
+    static final Subcommand COMMAND =
+            new Subcommand(
+                    "promote",
+                    "move a database's names to its container on this node",
+                    List.of("CONTAINER"),
+                    List.of(Option.JSON),
+                    PromoteCommand::run);
+
+    private PromoteCommand() {}
+
+    private static int run(Arguments arguments, Console console) throws IOException {
+        Promotion result =
+                console.agent().call(Routes.PROMOTE, new PromoteRequest(arguments.operand(0)));
+        if (!result.olderNodes().isEmpty()) {
+            console.warn(
+                    "version 0.3.0 cannot withhold a name, so clients on that version also reach the container on %s until you stop it"
+                            .formatted(String.join(", ", result.olderNodes())));
+        }
+        console.out().println(arguments.has(Option.JSON) ? result.jsonText() : text(result));
+        return Exit.DONE;
+    }
+
+    private static String text(Promotion result) {
+        String holds =
+                "%s %s %s."
+                        .formatted(
+                                result.container(),
+                                result.changed() ? "now holds" : "already holds",
+                                String.join(", ", result.names()));
+        return result.formerNodes().isEmpty()
+                ? holds
+                : holds
+                        + "\nThe former holder on %s is withheld once its node hears of this. Clients that are cut off together with that node still reach it."
+                                .formatted(String.join(", ", result.formerNodes()));
+    }
+}
