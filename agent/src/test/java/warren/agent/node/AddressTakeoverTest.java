@@ -65,7 +65,7 @@ class AddressTakeoverTest {
     }
 
     @Test
-    void aReturningNodeKeepsItsAddressUntilItReleasesIt() throws IOException {
+    void aReturningNodeGetsItsAddressBackOnlyOnceTheSuccessorReleasesIt() throws IOException {
         attach(a, FIXED);
         cutOff(a);
         b.daemon().call(Routes.FORGET, new NodeRequest("a"));
@@ -73,12 +73,12 @@ class AddressTakeoverTest {
 
         agents.unite();
         agents.pass(Duration.ofSeconds(90));
-        assertServes(a, FIXED);
-        assertTrue(conflict(b).cause().contains("node a ("), conflict(b).cause());
-
-        a.daemon().call(Routes.DETACH, new DetachRequest("db"));
-        agents.pass(Duration.ofSeconds(5));
         assertServes(b, FIXED);
+        assertTrue(conflict(a).cause().contains("node b ("), conflict(a).cause());
+
+        b.daemon().call(Routes.DETACH, new DetachRequest("db"));
+        agents.pass(Duration.ofSeconds(5));
+        assertServes(a, FIXED);
     }
 
     @Test
@@ -147,10 +147,11 @@ class AddressTakeoverTest {
 
     @Test
     void whyNamesAnAddressConflict() throws IOException {
-        attach(a, FIXED);
-        cutOff(a);
-        b.daemon().call(Routes.FORGET, new NodeRequest("a"));
         attach(b, "loser", FIXED);
+        agents.pass(Duration.ofSeconds(3));
+        cutOff(b);
+        a.daemon().call(Routes.FORGET, new NodeRequest("b"));
+        attach(a, FIXED);
         MemoryContainer.start(b, "client", null, null);
         agents.unite();
         agents.pass(Duration.ofSeconds(90));

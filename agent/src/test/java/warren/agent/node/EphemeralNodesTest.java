@@ -141,8 +141,9 @@ class EphemeralNodesTest extends TwoPermanentNodes {
         assertEquals(Map.of("b", "alive", "runner", "alive"), a.peerStates(), "seed " + seed);
         assertEquals(Map.of("a", "alive", "b", "alive"), runner.peerStates(), "seed " + seed);
         pass(15);
-        assertEquals(List.of("address-conflict"), problems(b), "the older claim wins");
-        assertEquals(List.of(), problems(runner));
+        assertEquals(
+                List.of("address-conflict"), problems(runner), "its expiry has voided its claims");
+        assertEquals(List.of(), problems(b));
     }
 
     @Test

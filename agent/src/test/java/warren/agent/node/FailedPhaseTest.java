@@ -203,13 +203,13 @@ class FailedPhaseTest {
         pass(30);
         moveAddressToGuest();
         Set<Boolean> maySend = new HashSet<>();
-        c.host()
+        b.host()
                 .tunnel()
                 .onChange(
                         () -> {
                             if (tunnelHasLostAddress()) {
                                 maySend.add(
-                                        !c.host()
+                                        !b.host()
                                                 .filter()
                                                 .rules()
                                                 .containers()
@@ -223,10 +223,9 @@ class FailedPhaseTest {
         assertEquals(Set.of(false), maySend);
     }
 
-    /// The block of `b` may return before its claim to the single address does. Until that claim
-    /// arrives, the guest on `c` still owns the address.
+    /// The forgotten node `b` loses the address to the guest on `c`.
     private boolean tunnelHasLostAddress() {
-        return assertDoesNotThrow(c.host().tunnel()::state).peers().stream()
+        return assertDoesNotThrow(b.host().tunnel()::state).peers().stream()
                 .anyMatch(it -> it.allowedIps().contains(IpPrefix.of(web.address())));
     }
 

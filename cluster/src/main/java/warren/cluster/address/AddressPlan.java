@@ -77,6 +77,7 @@ public final class AddressPlan {
     private final OwnClaims claims;
     private final TreeMap<String, IpAddress> allocations = new TreeMap<>();
     private final Demand demand = new Demand();
+    private final VoidClaims voidClaims = new VoidClaims();
     private final BlockRelease blockRelease;
     private final ClaimBursts bursts;
 
@@ -113,6 +114,12 @@ public final class AddressPlan {
     /// Sets the wall clock for the [CounterCeiling] of Lamport counters.
     public void useClock(InstantSource wallClock) {
         clock = wallClock;
+    }
+
+    /// Starts the counters of new claims high enough for [VoidClaims] to go below them in many
+    /// failovers, but still within one byte of the record.
+    public void leaveRoomBelowClaims() {
+        claims.startCountingAt(32);
     }
 
     /// Sets whether this node is ephemeral. Such a node claims only what it needs of an isolated
@@ -185,6 +192,7 @@ public final class AddressPlan {
     }
 
     private void compareClaims(PeerClaims others, long nowNanos) {
+        voidClaims.outrank(claims, others, nowNanos);
         claims.dropLost(others, allocations.values());
         bursts.postpone(others, nowNanos);
     }

@@ -25,6 +25,10 @@ record OwnClaim(IpPrefix prefix, boolean isBlock, long lamport, long usableNanos
         return new OwnClaim(prefix, isBlock, lamport, usableNanos, true);
     }
 
+    OwnClaim withLamport(long next) {
+        return new OwnClaim(prefix, isBlock, next, usableNanos, settled);
+    }
+
     OwnClaim usableAt(long nanos) {
         return new OwnClaim(prefix, isBlock, lamport, nanos, settled);
     }

@@ -26,6 +26,7 @@ final class OwnClaims {
     private final NodeId self;
     private final TreeMap<IpPrefix, OwnClaim> claims = new TreeMap<>();
     private long lamport;
+    private long firstLamport = 1;
 
     OwnClaims(OverlayNetwork network, NodeId self) {
         this.network = network;
@@ -121,9 +122,13 @@ final class OwnClaims {
         lamport = Math.min(lamport, ceiling);
     }
 
+    void startCountingAt(long first) {
+        firstLamport = first;
+    }
+
     /// What [#nextLamport] would return.
     long peekNextLamport() {
-        return Math.min(lamport + 1, Claim.MAX_LAMPORT);
+        return Math.clamp(lamport + 1, firstLamport, Claim.MAX_LAMPORT);
     }
 
     long nextLamport() {
@@ -168,7 +173,11 @@ final class OwnClaims {
                     && (contested.contains(address)
                             || !self.equals(before.holder(block.prefix())))) {
                 IpPrefix single = IpPrefix.of(address);
-                claims.putIfAbsent(single, OwnClaim.established(single, block.lamport()));
+                // The first block of a cluster from 0.3.0 has the counter 1, which [VoidClaims] can
+                // only equal.
+                if (block.lamport() > 1 || !others.claimsWithTopPriority(address)) {
+                    claims.putIfAbsent(single, OwnClaim.established(single, block.lamport()));
+                }
             }
         }
         AddressOwners owners = owners(others);

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Claim;
@@ -121,6 +122,20 @@ final class PeerClaims {
                 .filter(peer -> peer.claims().stream().anyMatch(it -> it.contains(address)))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// The claims of some members, without tentative claims.
+    List<Claim> establishedBy(Predicate<Member> wanted) {
+        return all.stream()
+                .filter(it -> !it.claim.asked() && wanted.test(it.member))
+                .map(PeerClaim::claim)
+                .toList();
+    }
+
+    /// Whether a listed node claims exactly this address with the lowest possible counter.
+    boolean claimsWithTopPriority(IpAddress address) {
+        return establishedBy(it -> it.state().isListed())
+                .contains(new Claim(IpPrefix.of(address), 1));
     }
 
     /// The single addresses claimed, which may lie in another node's block.

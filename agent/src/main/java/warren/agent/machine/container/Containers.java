@@ -1,23 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.base.store.StateDirectory;
-import warren.cluster.address.AddressPlan;
-import warren.cluster.node.Claim;
-import warren.cluster.node.ClusterId;
-import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.Member;
-import warren.cluster.node.NodeAddress;
-import warren.cluster.node.NodeId;
-import warren.cluster.node.OverlayNetwork;
-import warren.cluster.store.PendingPeer;
-import warren.control.RefusedException;
-import warren.linux.namespace.NamespaceId;
-import warren.net.IpAddress;
-import warren.net.IpPrefix;
-
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -39,6 +22,21 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import warren.agent.base.store.StateDirectory;
+import warren.cluster.address.AddressPlan;
+import warren.cluster.node.Claim;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
+import warren.cluster.store.PendingPeer;
+import warren.control.RefusedException;
+import warren.linux.namespace.NamespaceId;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// The node's containers and their addresses, in memory and on disk. Confined to the reconcile
 /// loop, except for [#setNames], [#all] and [#unlinked].
@@ -88,6 +86,7 @@ public final class Containers {
         this.cluster = cluster;
         this.network = network;
         this.plan = store.loadPlan(network, self, random);
+        plan.leaveRoomBelowClaims();
         store.loadContainers().forEach(it -> attached.put(it.name(), it));
         matchPlanToContainers();
     }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.member;
 
+import java.util.List;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
-
-import java.util.List;
 
 /// The cluster as this node saw it at one moment. Immutable.
 ///
@@ -23,11 +22,6 @@ public record MembersView(NodeRecord own, List<Member> members) {
 
     public List<Member> alive() {
         return members.stream().filter(it -> it.state() == MemberState.ALIVE).toList();
-    }
-
-    /// Whether more than half of the listed nodes are alive, including this node.
-    public boolean hasMajority() {
-        return 2 * (alive().size() + 1) > listed().size() + 1;
     }
 
     /// Whether no other node is alive.

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.List;
+import java.util.Map;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.holder.ClusterClaims;
 import warren.agent.naming.holder.Contest;
 import warren.agent.naming.holder.NameClaim;
+import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-
-import java.util.List;
-import java.util.Map;
 
 /// The other nodes' claims, as gossip has delivered them.
 ///
@@ -48,6 +48,6 @@ record KnownClaims(NameTable table, NetworkMap map, Map<NodeId, List<NamedAddres
 
     @Override
     public boolean hasMajority() {
-        return map.view().hasMajority();
+        return Member.haveMajority(map.view().members());
     }
 }
