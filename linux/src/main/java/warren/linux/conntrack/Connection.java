@@ -9,6 +9,7 @@ import warren.net.IpAddress;
 /// @param responder the source of replies, which differs from the original destination after DNAT
 /// @param initiator the destination of replies, which differs from the original source after SNAT
 /// @param destination the original destination
+/// @param sourcePort the original source port; 0 for a protocol without ports
 /// @param assured whether it has seen traffic in both directions; for TCP, the whole handshake
 /// @param key the attributes that identify it to the kernel
 public record Connection(
@@ -16,6 +17,8 @@ public record Connection(
         IpAddress initiator,
         IpAddress responder,
         IpAddress destination,
+        int sourcePort,
+        int destinationPort,
         boolean dnat,
         boolean snat,
         boolean assured,

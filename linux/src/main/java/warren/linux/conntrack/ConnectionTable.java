@@ -37,6 +37,8 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int CTA_IP_V6_SRC = 3;
     private static final int CTA_IP_V6_DST = 4;
     private static final int CTA_PROTO_NUM = 1;
+    private static final int CTA_PROTO_SRC_PORT = 2;
+    private static final int CTA_PROTO_DST_PORT = 3;
     private static final int CTA_PROTOINFO_TCP = 1;
     private static final int CTA_PROTOINFO_TCP_FLAGS_ORIGINAL = 4;
     private static final int CTA_PROTOINFO_TCP_FLAGS_REPLY = 5;
@@ -144,6 +146,8 @@ public final class ConnectionTable implements AutoCloseable {
                 reply.destination,
                 reply.source,
                 request.destination,
+                request.sourcePort,
+                request.destinationPort,
                 (status & IPS_DST_NAT) != 0,
                 (status & IPS_SRC_NAT) != 0,
                 (status & IPS_ASSURED) != 0,
@@ -154,14 +158,27 @@ public final class ConnectionTable implements AutoCloseable {
         private @Nullable IpAddress source;
         private @Nullable IpAddress destination;
         private int protocol;
+        private int sourcePort;
+        private int destinationPort;
 
         void read(AttributeReader parts) {
             while (parts.next()) {
                 AttributeReader fields = parts.nested();
                 if (parts.type() == CTA_TUPLE_IP) {
                     readAddresses(fields);
-                } else if (parts.type() == CTA_TUPLE_PROTO && fields.seek(CTA_PROTO_NUM)) {
-                    protocol = fields.u8();
+                } else if (parts.type() == CTA_TUPLE_PROTO) {
+                    readProtocol(fields);
+                }
+            }
+        }
+
+        private void readProtocol(AttributeReader fields) {
+            while (fields.next()) {
+                switch (fields.type()) {
+                    case CTA_PROTO_NUM -> protocol = fields.u8();
+                    case CTA_PROTO_SRC_PORT -> sourcePort = fields.big16();
+                    case CTA_PROTO_DST_PORT -> destinationPort = fields.big16();
+                    default -> {}
                 }
             }
         }

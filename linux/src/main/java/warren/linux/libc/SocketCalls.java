@@ -2,6 +2,7 @@
 package warren.linux.libc;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -31,6 +32,7 @@ public final class SocketCalls {
     public static final int SO_REUSEPORT = 15;
     public static final int SO_SNDBUFFORCE = 32;
     public static final int SO_RCVBUFFORCE = 33;
+    public static final int SO_NETNS_COOKIE = 71;
     public static final int SO_MARK = 36;
     public static final int SO_BINDTOIFINDEX = 62;
     // <poll.h>
@@ -123,6 +125,16 @@ public final class SocketCalls {
             MemorySegment length = arena.allocateFrom(JAVA_INT, (int) JAVA_INT.byteSize());
             int result = getsockopt.repeat(fd, level, name, value.address(), length.address(), 0);
             return result < 0 ? result : value.get(JAVA_INT, 0);
+        }
+    }
+
+    /// The same for a 64-bit value.
+    public static long getsockoptLong(int fd, int level, int name) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment value = arena.allocate(JAVA_LONG);
+            MemorySegment length = arena.allocateFrom(JAVA_INT, Long.BYTES);
+            int result = getsockopt.repeat(fd, level, name, value.address(), length.address(), 0);
+            return result < 0 ? result : value.get(JAVA_LONG, 0);
         }
     }
 

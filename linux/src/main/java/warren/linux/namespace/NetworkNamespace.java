@@ -10,7 +10,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import warren.linux.errno.Errno;
 import warren.linux.libc.FileCalls;
+import warren.linux.libc.Outcome;
 import warren.linux.libc.ProcessCalls;
+import warren.linux.libc.SocketCalls;
 
 /// An open network namespace. It exists at least until it is closed here, even if its last process
 /// and its path are gone. Thread-safe: immutable except for `close`, which the owner calls last.
@@ -69,6 +71,30 @@ public final class NetworkNamespace implements AutoCloseable {
 
     public NamespaceId id() {
         return id;
+    }
+
+    /// A number that no other namespace gets until the next boot; 0 before Linux 5.14.
+    public long cookie() throws IOException {
+        return run(
+                () -> {
+                    int socket =
+                            Outcome.check(
+                                    SocketCalls.socket(
+                                            SocketCalls.AF_INET,
+                                            SocketCalls.SOCK_DGRAM | SocketCalls.SOCK_CLOEXEC,
+                                            0),
+                                    "socket");
+                    try {
+                        return Math.max(
+                                0,
+                                SocketCalls.getsockoptLong(
+                                        socket,
+                                        SocketCalls.SOL_SOCKET,
+                                        SocketCalls.SO_NETNS_COOKIE));
+                    } finally {
+                        FileCalls.close(socket);
+                    }
+                });
     }
 
     /// The open descriptor, for `IFLA_NET_NS_FD`. This object still owns it.

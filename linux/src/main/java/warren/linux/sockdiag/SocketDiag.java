@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.sockdiag;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import warren.linux.libc.SocketCalls;
 import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.NetlinkRequest;
@@ -8,12 +14,6 @@ import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.function.Function;
 
 /// Asks the kernel about the sockets of the calling thread's network namespace.
 public final class SocketDiag {
@@ -52,7 +52,10 @@ public final class SocketDiag {
 
     /// @param states one bit for each state
     static <T> List<T> dump(
-            NetlinkSocket socket, boolean tcp, int states, Function<PayloadReader, T> decoder)
+            NetlinkSocket socket,
+            boolean tcp,
+            int states,
+            Function<PayloadReader, @Nullable T> decoder)
             throws IOException {
         List<T> found = new ArrayList<>();
         for (int family : List.of(SocketCalls.AF_INET, SocketCalls.AF_INET6)) {
@@ -63,7 +66,7 @@ public final class SocketDiag {
             found.addAll(
                     socket.dump(
                             new NetlinkRequest("list sockets", SOCK_DIAG_BY_FAMILY, 0, query),
-                            decoder::apply));
+                            decoder));
         }
         return found;
     }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.sockdiag;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import warren.linux.errno.Errno;
 import warren.linux.libc.SocketCalls;
 import warren.linux.netlink.NetlinkException;
@@ -9,24 +14,18 @@ import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadWriter;
 import warren.net.IpAddress;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-
 /// The TCP connections of the calling thread's network namespace.
 public final class TcpConnections {
     // Numbers of `linux/sock_diag.h` and `netinet/tcp.h`.
     private static final int SOCK_DESTROY = 21;
     private static final int TCP_ESTABLISHED = 1;
     private static final int TCP_FIN_WAIT1 = 4;
-    private static final int TCP_FIN_WAIT2 = 5;
+
     private static final int TCP_CLOSE_WAIT = 8;
 
-    /// The states in which a connection can still carry data in at least one direction.
-    private static final int OPEN =
-            1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 | 1 << TCP_FIN_WAIT2 | 1 << TCP_CLOSE_WAIT;
+    /// The states of a connection that the local program has not finished. Before Linux 6.0, the
+    /// kernel refuses to reset a closed socket in `FIN_WAIT2`.
+    private static final int OPEN = 1 << TCP_ESTABLISHED | 1 << TCP_FIN_WAIT1 | 1 << TCP_CLOSE_WAIT;
 
     private static final int ID_BYTES = 48;
 
@@ -84,8 +83,8 @@ public final class TcpConnections {
     private static boolean destroy(NetlinkSocket socket, Found found) throws IOException {
         try {
             PayloadWriter query = SocketDiag.query(found.family, true, OPEN);
-            for (byte each : found.id.array()) {
-                query.field8(Byte.toUnsignedInt(each));
+            for (int i = 0; i < ID_BYTES; i++) {
+                query.field8(Byte.toUnsignedInt(found.id.get(i)));
             }
             socket.execute(new NetlinkRequest("reset connection", SOCK_DESTROY, 0, query));
             return true;

@@ -29,10 +29,12 @@ final class NetlinkNumbersTest {
                     "warren.linux.netfilter.ChainRules",
                     "warren.linux.conntrack.ConnectionTable",
                     "warren.linux.sockdiag.SocketDiag",
+                    "warren.linux.sockdiag.TcpConnections",
                     "warren.linux.tc.TrafficControl",
                     "warren.linux.namespace.NetworkNamespace");
 
-    private static final Set<String> OUR_OWN = Set.of("RTPROT_WARREN", "NLA_MAX_LENGTH");
+    private static final Set<String> OUR_OWN =
+            Set.of("RTPROT_WARREN", "NLA_MAX_LENGTH", "OPEN", "ID_BYTES");
 
     @Test
     void everyConstantHasTheValueOfTheKernelHeaders() throws Exception {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -196,5 +197,17 @@ class NetworkNamespaceTest {
     private static void assertReason(
             Reason reason, org.junit.jupiter.api.function.Executable opening) {
         assertEquals(reason, assertThrows(NamespaceException.class, opening).reason());
+    }
+
+    @Test
+    void eachNamespaceHasItsOwnCookie() throws IOException {
+        try (NetworkNamespace one = Namespaces.createUnnamed();
+                NetworkNamespace other = Namespaces.createUnnamed()) {
+            assumeTrue(one.cookie() != 0, "needs Linux 5.14");
+            assertNotEquals(one.cookie(), other.cookie());
+            try (NetworkNamespace again = NetworkNamespace.open(one.path())) {
+                assertEquals(one.cookie(), again.cookie());
+            }
+        }
     }
 }

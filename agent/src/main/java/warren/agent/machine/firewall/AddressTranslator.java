@@ -18,7 +18,7 @@ public interface AddressTranslator {
     /// @param translations empty to remove the rules
     /// @param changed false to load the rules only if they are missing
     /// @param keepFlows the replicas that keep their flows, for each stable address whose other
-    ///     flows must move. Established TCP connections never move
+    ///     flows must move. Open TCP connections never move
     record Update(
             Container container,
             List<StableRules.Translation> translations,
@@ -28,11 +28,24 @@ public interface AddressTranslator {
     /// @param onlyFlows whether the rules and routes are in place, so that only the flows remain
     record Failure(String reason, boolean onlyFlows) {}
 
+    /// @param failures the updates that have failed
+    /// @param unfinished the updates after which open TCP connections still lead to other replicas.
+    /// Their flows must move once the client has given those connections up
+    record Result(Map<Update, Failure> failures, Set<Update> unfinished) {}
+
+    /// Tells a namespace from all earlier ones, although the kernel reuses their inodes.
+    ///
+    /// @param cookie 0 if it is unknown, as before Linux 5.14
+    record Namespace(NamespaceId id, long cookie) {
+        public boolean isSameAs(Namespace other) {
+            return id.equals(other.id)
+                    && (cookie == other.cookie || cookie == 0 || other.cookie == 0);
+        }
+    }
+
     /// Null if no namespace is at this [Container#netns].
-    @Nullable NamespaceId identify(Path netns);
+    @Nullable Namespace identify(Path netns);
 
     /// Blocks until all updates have ended.
-    ///
-    /// @return the updates that have failed
-    Map<Update, Failure> apply(List<Update> updates);
+    Result apply(List<Update> updates);
 }

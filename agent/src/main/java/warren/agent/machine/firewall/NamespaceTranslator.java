@@ -15,11 +15,11 @@ import warren.agent.machine.container.SandboxPaths;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.linux.conntrack.Connection;
 import warren.linux.conntrack.ConnectionTable;
-import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.AssignedAddress;
 import warren.linux.route.Route;
 import warren.linux.route.Rtnetlink;
+import warren.linux.sockdiag.TcpConnections;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -35,9 +35,9 @@ public final class NamespaceTranslator implements AddressTranslator {
     }
 
     @Override
-    public @Nullable NamespaceId identify(Path netns) {
+    public @Nullable Namespace identify(Path netns) {
         try (NetworkNamespace namespace = NetworkNamespace.open(SandboxPaths.resolve(netns))) {
-            return namespace.id();
+            return new Namespace(namespace.id(), namespace.cookie());
         } catch (IOException _) {
             return null;
         }
@@ -46,7 +46,7 @@ public final class NamespaceTranslator implements AddressTranslator {
     /// Loads all rules before it moves any flow, because listing a namespace's flows visits the
     /// whole host's table.
     @Override
-    public Map<Update, Failure> apply(List<Update> updates) {
+    public Result apply(List<Update> updates) {
         Map<Update, Failure> failures = new HashMap<>();
         inParallel(updates, NamespaceTranslator::configure)
                 .forEach((update, reason) -> failures.put(update, new Failure(reason, false)));
@@ -54,9 +54,16 @@ public final class NamespaceTranslator implements AddressTranslator {
                 updates.stream()
                         .filter(it -> !it.keepFlows().isEmpty() && !failures.containsKey(it))
                         .toList();
-        inParallel(withFlows, NamespaceTranslator::moveFlows)
+        Set<Update> unfinished = ConcurrentHashMap.newKeySet();
+        inParallel(
+                        withFlows,
+                        (update, namespace) -> {
+                            if (!moveFlows(update, namespace)) {
+                                unfinished.add(update);
+                            }
+                        })
                 .forEach((update, reason) -> failures.put(update, new Failure(reason, true)));
-        return failures;
+        return new Result(failures, unfinished);
     }
 
     /// Returns the reason for each failure.
@@ -115,20 +122,42 @@ public final class NamespaceTranslator implements AddressTranslator {
         }
     }
 
-    /// A UDP flow or a repeated SYN would otherwise keep its conntrack entry, and with it a replica
-    /// that is gone.
-    private static void moveFlows(Update update, NetworkNamespace namespace) throws IOException {
+    /// A UDP flow, a repeated SYN or a new connection from the same port would otherwise keep its
+    /// conntrack entry, and with it a replica that is gone.
+    ///
+    /// @return false if open TCP connections remain
+    private static boolean moveFlows(Update update, NetworkNamespace namespace) throws IOException {
         try (ConnectionTable table = namespace.run(ConnectionTable::open)) {
-            for (Connection flow : table.find(it -> isStale(it, update))) {
+            List<Connection> stale = table.find(it -> isStale(it, update));
+            List<TcpConnections.Connection> open =
+                    stale.stream().anyMatch(NamespaceTranslator::hasHandshake)
+                            ? namespace.run(TcpConnections::list)
+                            : List.of();
+            List<Connection> ended = stale.stream().filter(it -> !isOpen(it, open)).toList();
+            for (Connection flow : ended) {
                 table.delete(flow);
             }
+            return ended.size() == stale.size();
         }
+    }
+
+    private static boolean hasHandshake(Connection flow) {
+        return flow.protocol() == TCP && flow.assured();
+    }
+
+    /// @param open the connections of the namespace's own sockets
+    static boolean isOpen(Connection flow, List<TcpConnections.Connection> open) {
+        return hasHandshake(flow)
+                && open.stream()
+                        .anyMatch(
+                                it ->
+                                        it.remote().equals(flow.destination())
+                                                && it.remotePort() == flow.destinationPort()
+                                                && it.localPort() == flow.sourcePort());
     }
 
     static boolean isStale(Connection flow, Update update) {
         Set<IpAddress> kept = update.keepFlows().get(flow.destination());
-        return kept != null
-                && !kept.contains(flow.responder())
-                && !(flow.protocol() == TCP && flow.assured());
+        return kept != null && !kept.contains(flow.responder());
     }
 }

@@ -14,6 +14,9 @@ final class ClientSchedule {
     /// How often to check after a DNS query or a failure.
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /// How often to check whether the client has given up its connections to an unused replica.
+    private static final long OPEN_FLOWS_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     /// A failure is reported only after this time, because updates also fail while an engine adds
     /// or removes the container's link.
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -24,6 +27,7 @@ final class ClientSchedule {
     private record Event(Diagnosis problem, long nanos) {}
 
     private long attemptedNanos;
+    private long intervalNanos = VERIFY_NANOS;
 
     /// The latest failure, with the time of the first failure since a success.
     private @Nullable Event failure;
@@ -38,7 +42,8 @@ final class ClientSchedule {
     ///
     /// @param queried whether a DNS query of the client is waiting
     boolean isVerificationDue(boolean queried, long nowNanos) {
-        return nowNanos - attemptedNanos >= (queried || isFailing() ? RECHECK_NANOS : VERIFY_NANOS);
+        return nowNanos - attemptedNanos
+                >= (queried || isFailing() ? RECHECK_NANOS : intervalNanos);
     }
 
     boolean isFailing() {
@@ -50,7 +55,9 @@ final class ClientSchedule {
         return isFailing() && attemptedNanos != nowNanos;
     }
 
-    void succeeded(long nowNanos) {
+    /// @param flowsMoved false if open connections still lead to a replica that is no longer used
+    void succeeded(boolean flowsMoved, long nowNanos) {
+        intervalNanos = flowsMoved ? VERIFY_NANOS : OPEN_FLOWS_NANOS;
         attemptedNanos = nowNanos;
         failure = null;
     }

@@ -224,31 +224,33 @@ public final class StableAddresses implements AutoCloseable {
                             verify || (wanted && !schedule.isFailing())
                                     ? client.plan(services, catchUp)
                                     : null;
-                    if (plan != null && (verify || plan.hasChanges())) {
+                    if (plan != null && (verify || client.needsUpdate(plan))) {
                         due.put(client, plan);
                     } else if (plan != null) {
-                        client.applied(plan, true);
+                        client.applied(plan, false);
                     }
                 });
         if (due.isEmpty()) {
             return false;
         }
-        Map<AddressTranslator.Update, AddressTranslator.Failure> failures =
+        AddressTranslator.Result result =
                 translator.apply(due.values().stream().map(StableClient.Plan::update).toList());
-        due.forEach((client, plan) -> finish(client, plan, failures.get(plan.update()), nowNanos));
+        due.forEach((client, plan) -> finish(client, plan, result, nowNanos));
         return true;
     }
 
     private void finish(
             StableClient client,
             StableClient.Plan plan,
-            AddressTranslator.@Nullable Failure failure,
+            AddressTranslator.Result result,
             long nowNanos) {
+        AddressTranslator.Failure failure = result.failures().get(plan.update());
         ClientSchedule schedule = Objects.requireNonNull(clients.get(client));
         String title = client.title();
         if (failure == null) {
-            client.applied(plan, true);
-            schedule.succeeded(nowNanos);
+            boolean flowsMoved = !result.unfinished().contains(plan.update());
+            client.applied(plan, flowsMoved);
+            schedule.succeeded(flowsMoved, nowNanos);
         } else if (failure.onlyFlows()) {
             client.applied(plan, false);
             schedule.failed(StableProblems.flowsNotMoved(title, failure.reason()), nowNanos);

@@ -22,7 +22,6 @@ import warren.agent.machine.firewall.AddressTranslator;
 import warren.agent.machine.firewall.StableRules;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.text.NameHash;
-import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 
 /// A network namespace that has asked for stable addresses. Confined to the loop `stable`.
@@ -76,10 +75,13 @@ final class StableClient {
     /// Null if the client has been disconnected ever since the agent started.
     private @Nullable Container lastAttachment;
 
-    private @Nullable NamespaceId namespace;
+    private AddressTranslator.@Nullable Namespace namespace;
 
     /// What the last update has installed; null if that is unknown.
     private @Nullable List<StableRules.Translation> installed;
+
+    /// Of the last update, if it has left flows in place.
+    private Map<IpAddress, Set<IpAddress>> lastKeptFlows = Map.of();
 
     static StableClient restore(StableFile.Entry entry) {
         var client = new StableClient();
@@ -126,12 +128,15 @@ final class StableClient {
         if (same && namespace != null) {
             return true;
         }
-        NamespaceId now = translator.identify(path());
+        AddressTranslator.Namespace now = translator.identify(path());
         if (now == null) {
             return !next.isEmpty();
         }
-        namespace = Objects.requireNonNullElse(namespace, now);
-        return namespace.equals(now);
+        if (namespace != null && !namespace.isSameAs(now)) {
+            return false;
+        }
+        namespace = now;
+        return true;
     }
 
     private static List<String> keys(List<Container> attached) {
@@ -178,11 +183,7 @@ final class StableClient {
     }
 
     /// The state that the namespace should have.
-    record Plan(AddressTranslator.Update update, Map<String, Services.Replicas> replicas) {
-        boolean hasChanges() {
-            return update.changed() || !update.keepFlows().isEmpty();
-        }
-    }
+    record Plan(AddressTranslator.Update update, Map<String, Services.Replicas> replicas) {}
 
     /// Null if there is nothing to configure.
     @Nullable Plan plan(Services services, CatchUp catchUp) {
@@ -226,11 +227,19 @@ final class StableClient {
                 .orElse(own.getFirst());
     }
 
+    /// Whether a plan has new rules, or flows to move that no earlier update has tried to move.
+    boolean needsUpdate(Plan plan) {
+        return plan.update.changed()
+                || !(plan.update.keepFlows().isEmpty()
+                        || plan.update.keepFlows().equals(lastKeptFlows));
+    }
+
     /// Notes that the rules match a plan.
     ///
     /// @param flowsMoved false if the next plan must move the flows again
     void applied(Plan plan, boolean flowsMoved) {
         installed = plan.update.translations();
+        lastKeptFlows = flowsMoved ? Map.of() : plan.update.keepFlows();
         plan.replicas.forEach(
                 (text, replicas) -> {
                     Name name = Objects.requireNonNull(names.get(text));

@@ -13,6 +13,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.base.store.StateDirectory;
 import warren.agent.base.store.StateFile;
+import warren.agent.machine.firewall.AddressTranslator;
 import warren.agent.machine.firewall.StableRules;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
@@ -25,7 +26,8 @@ final class StableFile {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// @param paths not empty; see [warren.agent.machine.container.Container#netns]
-    record Entry(List<Path> paths, NamespaceId namespace, Map<String, Rule> names) {}
+    record Entry(
+            List<Path> paths, AddressTranslator.Namespace namespace, Map<String, Rule> names) {}
 
     record Rule(IpAddress address, List<IpAddress> replicas) {}
 
@@ -71,7 +73,10 @@ final class StableFile {
         }
         return new Entry(
                 paths,
-                new NamespaceId(tree.path("device").longValue(0), tree.path("inode").longValue(0)),
+                new AddressTranslator.Namespace(
+                        new NamespaceId(
+                                tree.path("device").longValue(0), tree.path("inode").longValue(0)),
+                        tree.path("cookie").longValue(0)),
                 names);
     }
 
@@ -93,8 +98,11 @@ final class StableFile {
         for (Entry entry : entries) {
             ObjectNode tree =
                     all.addObject()
-                            .put("device", entry.namespace.device())
-                            .put("inode", entry.namespace.inode());
+                            .put("device", entry.namespace.id().device())
+                            .put("inode", entry.namespace.id().inode());
+            if (entry.namespace.cookie() != 0) {
+                tree.put("cookie", entry.namespace.cookie());
+            }
             entry.paths.stream().map(Path::toString).forEach(tree.putArray("paths")::add);
             ObjectNode names = tree.putObject("names");
             entry.names.forEach(

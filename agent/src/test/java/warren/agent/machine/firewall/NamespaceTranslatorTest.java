@@ -9,25 +9,34 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.linux.conntrack.Connection;
+import warren.linux.sockdiag.TcpConnections;
 import warren.net.IpAddress;
 
 final class NamespaceTranslatorTest {
     @ParameterizedTest
     @CsvSource({
-        "6, true, 247.0.0.1, 10.100.2.2, false", // an established TCP connection
-        "6, false, 247.0.0.1, 10.100.2.2, true", // an unanswered SYN
-        "17, true, 247.0.0.1, 10.100.2.2, true",
-        "17, true, 247.0.0.1, 10.100.1.2, false", // the replica is still there
-        "17, true, 10.100.2.2, 10.100.2.2, false" // not through the stable address
+        "6, true, 247.0.0.1, 10.100.2.2, 801, false", // an open TCP connection
+        "6, true, 247.0.0.1, 10.100.2.2, 802, true", // the client has given it up
+        "6, false, 247.0.0.1, 10.100.2.2, 801, true", // an unanswered SYN
+        "17, true, 247.0.0.1, 10.100.2.2, 801, true",
+        "17, true, 247.0.0.1, 10.100.1.2, 801, false", // the replica is still there
+        "17, true, 10.100.2.2, 10.100.2.2, 801, false" // not through the stable address
     })
     void whichFlowsMove(
-            int protocol, boolean assured, String destination, String replica, boolean moves) {
+            int protocol,
+            boolean assured,
+            String destination,
+            String replica,
+            int openPort,
+            boolean moves) {
         var flow =
                 new Connection(
                         protocol,
                         IpAddress.parse("10.100.0.2"),
                         IpAddress.parse(replica),
                         IpAddress.parse(destination),
+                        801,
+                        2049,
                         true,
                         false,
                         assured,
@@ -40,6 +49,13 @@ final class NamespaceTranslatorTest {
                         Map.of(
                                 IpAddress.parse("247.0.0.1"),
                                 Set.of(IpAddress.parse("10.100.1.2"))));
-        assertEquals(moves, NamespaceTranslator.isStale(flow, update));
+        var open =
+                List.of(
+                        new TcpConnections.Connection(
+                                flow.initiator(), openPort, flow.destination(), 2049));
+        assertEquals(
+                moves,
+                NamespaceTranslator.isStale(flow, update)
+                        && !NamespaceTranslator.isOpen(flow, open));
     }
 }

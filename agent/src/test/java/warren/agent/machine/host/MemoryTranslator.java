@@ -26,20 +26,23 @@ public final class MemoryTranslator implements AddressTranslator {
     public final List<Set<IpAddress>> keptFlows = new ArrayList<>();
 
     /// Null once the client's namespace is gone.
-    public @Nullable NamespaceId namespace = new NamespaceId(1, 1);
+    public @Nullable Namespace namespace = new Namespace(new NamespaceId(1, 1), 1);
+
+    /// Whether TCP connections to the replicas that lose their flows stay open.
+    public boolean hasOpenConnections;
 
     public int attempts;
 
     @Override
-    public NamespaceId identify(Path netns) {
+    public Namespace identify(Path netns) {
         return namespace;
     }
 
     @Override
-    public Map<Update, Failure> apply(List<Update> updates) {
+    public Result apply(List<Update> updates) {
         attempts++;
         if (failure != null) {
-            return Map.of(updates.getFirst(), new Failure(failure, false));
+            return new Result(Map.of(updates.getFirst(), new Failure(failure, false)), Set.of());
         }
         for (Update update : updates) {
             keptFlows.addAll(update.keepFlows().values());
@@ -50,8 +53,12 @@ public final class MemoryTranslator implements AddressTranslator {
                                         Collectors.toMap(it -> it.address(), it -> it.replicas())));
             }
         }
-        return cannotMoveFlows && !updates.getFirst().keepFlows().isEmpty()
-                ? Map.of(updates.getFirst(), new Failure("no conntrack", true))
-                : Map.of();
+        Update first = updates.getFirst();
+        boolean moves = !first.keepFlows().isEmpty();
+        return new Result(
+                cannotMoveFlows && moves
+                        ? Map.of(first, new Failure("no conntrack", true))
+                        : Map.of(),
+                hasOpenConnections && moves ? Set.of(first) : Set.of());
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.base.store.StateDirectory;
+import warren.agent.machine.firewall.AddressTranslator;
 import warren.agent.machine.firewall.StableRules;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
@@ -32,7 +33,7 @@ final class StableFileFuzzTest {
             List.of(
                     new StableFile.Entry(
                             List.of(Path.of("/run/netns/proxy")),
-                            new NamespaceId(4, 7),
+                            new AddressTranslator.Namespace(new NamespaceId(4, 7), 0),
                             Map.of(
                                     "app",
                                     new StableFile.Rule(
@@ -74,7 +75,12 @@ final class StableFileFuzzTest {
     void aFailedWriteIsRepeated(@TempDir Path run) throws IOException {
         StateDirectory directory = RuntimeBackup.in(run).directory();
         var file = new StableFile(directory);
-        file.set(List.of(new StableFile.Entry(List.of(run), new NamespaceId(1, 1), Map.of())));
+        file.set(
+                List.of(
+                        new StableFile.Entry(
+                                List.of(run),
+                                new AddressTranslator.Namespace(new NamespaceId(1, 1), 0),
+                                Map.of())));
         file.flush(0);
         Path saved;
         try (Stream<Path> all = Files.walk(run)) {

@@ -354,4 +354,37 @@ final class StableAddressTest {
                                         "client", "/run/netns/client", "10.100.0.9", null)));
         awaitReplies("client", "b 10.100.0.9");
     }
+
+    /// A connection that times out ends without a reset, so conntrack keeps its entry.
+    @Test
+    @Order(13)
+    void aFixedSourcePortLeavesADeadReplica() throws IOException {
+        startReplica(old, "10.100.0.6", null);
+        removeReplica(b);
+        awaitReplies("client", "old 10.100.0.9");
+        a.inContainer(
+                        "client",
+                        "nft",
+                        "table ip test { chain resets { type filter hook output priority raw; tcp flags rst drop; }; }")
+                .orFail();
+        try (Socket first = connectFromPort801()) {
+            assertEquals("old 10.100.0.9", ask(first));
+            startReplica(b, "10.100.0.5", null);
+            lan.cable(3, false);
+            awaitReplies("client", "b 10.100.0.9");
+            first.setSoLinger(true, 0);
+        }
+        try (Socket second = connectFromPort801()) {
+            assertEquals("b 10.100.0.9", ask(second));
+        }
+    }
+
+    private static Socket connectFromPort801() throws IOException {
+        Socket socket =
+                inside("client", () -> SocketChannel.open(StandardProtocolFamily.INET)).socket();
+        socket.bind(new InetSocketAddress(801));
+        socket.connect(new InetSocketAddress(address, 80), 20_000);
+        socket.setSoTimeout(10_000);
+        return socket;
+    }
 }
