@@ -89,6 +89,19 @@ tests:
             exp_annotations:
               summary: Nodes of cluster one report peer-unreachable. Run `warren web` to see which.
 
+  - name: a withheld name has its own alert
+    interval: 1m
+    input_series:
+      - {series: 'warren_problems{instance="a", code="name-withheld"}', values: 1x10}
+    alert_rule_test:
+      - alertname: WarrenNameConflict
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, code: name-withheld}
+            exp_annotations:
+              summary: a reports name-withheld. Run `warren status` there, and `warren promote CONTAINER` on the node with the right data.
+      - {alertname: WarrenProblem, eval_time: 10m, exp_alerts: []}
+
   - name: problems that have their own rule do not alert twice
     interval: 1m
     input_series:

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-
 import warren.control.AgentClient;
 import warren.control.AttachRequest;
 import warren.control.Attachment;
@@ -10,10 +12,6 @@ import warren.control.DataAttachRequest;
 import warren.control.ProtectedAttachRequest;
 import warren.control.Routes;
 import warren.control.text.RuleText;
-
-import java.io.IOException;
-import java.util.List;
-import java.util.Objects;
 
 /// `warren attach`: gives a container an interface on the overlay network.
 final class AttachCommand {

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.control.BuildInfo;
-import warren.control.RefusedException;
-import warren.control.ReportText;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.control.BuildInfo;
+import warren.control.RefusedException;
+import warren.control.ReportText;
 
 /// The command table, with the shared lookup, error handling and exit codes.
 ///

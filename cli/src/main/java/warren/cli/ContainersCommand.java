@@ -1,20 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
-import org.jspecify.annotations.Nullable;
-
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
-
-import warren.control.AgentClient;
-import warren.control.ClusterContainer;
-import warren.control.ContainerRule;
-import warren.control.Message;
-import warren.control.Routes;
-import warren.control.SharedContainer;
-import warren.control.text.Printable;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +10,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import warren.control.AgentClient;
+import warren.control.ClusterContainer;
+import warren.control.ContainerRule;
+import warren.control.Message;
+import warren.control.Routes;
+import warren.control.SharedContainer;
+import warren.control.text.Printable;
 
 /// `warren containers`: the containers of all nodes.
 final class ContainersCommand {

@@ -1,28 +1,53 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import java.io.IOException;
+import java.util.List;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
 import warren.control.Routes;
 
-import java.io.IOException;
-import java.util.List;
-
 /// `warren promote`: moves names to a container that keeps data.
 final class PromoteCommand {
+    private static final Option PROJECT =
+            Option.valued(
+                    "--project",
+                    "NAME",
+                    "Compose project whose service it replaces, if several have one");
+
+    private static final Option ALL_CLIENTS =
+            Option.flag("--all-clients", "also take the clients outside those projects");
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "promote",
                     "move a database's names to its container on this node",
                     List.of("CONTAINER"),
-                    List.of(Option.JSON),
+                    List.of(PROJECT, ALL_CLIENTS, Option.JSON),
                     PromoteCommand::run);
 
     private PromoteCommand() {}
 
     private static int run(Arguments arguments, Console console) throws IOException {
         Promotion result =
-                console.agent().call(Routes.PROMOTE, new PromoteRequest(arguments.operand(0)));
+                console.agent()
+                        .call(
+                                Routes.PROMOTE,
+                                new PromoteRequest(
+                                        arguments.operand(0),
+                                        arguments.value(PROJECT),
+                                        arguments.has(ALL_CLIENTS)));
+        if (!result.running()) {
+            console.warn(
+                    result.container()
+                            + " is stopped, so its names lead nowhere until you start it");
+        }
+        if (!result.projectOnly().isEmpty()) {
+            console.warn(
+                    "only the clients of its Compose project reach %s as %s; `--all-clients` moves the others too"
+                            .formatted(
+                                    result.container(), String.join(", ", result.projectOnly())));
+        }
         if (!result.olderNodes().isEmpty()) {
             console.warn(
                     "version 0.3.0 cannot withhold a name, so clients on that version also reach the container on %s until you stop it"

@@ -1,23 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import org.junit.jupiter.api.Test;
-
-import warren.control.ClusterContainer;
-import warren.control.ContainerRule;
-import warren.control.Diagnosis;
-import warren.control.Message;
-import warren.control.Status;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import warren.control.ClusterContainer;
+import warren.control.ContainerRule;
+import warren.control.Diagnosis;
+import warren.control.Message;
+import warren.control.Status;
 
 final class MonitoringCommandsTest extends FakeAgentFixture {
 

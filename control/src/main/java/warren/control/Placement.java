@@ -53,6 +53,8 @@ public record Placement(
         /// The container has exited, and Docker is waiting to start it again.
         RESTARTING,
         PAUSED,
+        /// The container was on a Warren network when its node left a cluster.
+        STRANDED,
         /// A sidecar whose main container has stopped or restarted.
         ORPHANED,
         /// The container or its owner has `network_mode: none`.

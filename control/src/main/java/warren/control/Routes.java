@@ -6,12 +6,11 @@ import static warren.control.Route.Body.array;
 import static warren.control.Route.Body.object;
 import static warren.control.Route.Body.outcome;
 
-import warren.control.Route.Body;
-import warren.control.Route.Empty;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import warren.control.Route.Body;
+import warren.control.Route.Empty;
 
 /// Every JSON route of the agent's API; `docs/reference/api.md` describes them. An agent knows this
 /// list before it runs a node, so it can tell a premature request from an unknown route.

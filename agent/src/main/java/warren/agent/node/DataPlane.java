@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
 import warren.agent.base.config.AgentConfig;
 import warren.agent.base.config.Settings;
 import warren.agent.base.store.RuntimeBackup;
@@ -36,6 +40,7 @@ import warren.agent.naming.names.ServiceDirectory;
 import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.ContainerStep;
 import warren.agent.reconcile.FirewallStep;
+import warren.agent.reconcile.Ipv6Watch;
 import warren.agent.reconcile.NetworkStep;
 import warren.agent.reconcile.Pass;
 import warren.agent.reconcile.PeerStep;
@@ -49,11 +54,6 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.probe.Probe;
 import warren.control.Diagnosis;
 import warren.websocket.ProbePorts;
-
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
-import java.util.random.RandomGenerator;
 
 /// Creates the parts of a node that make traffic flow: path discovery, DNS, and the reconciler
 /// with the steps of its passes.
@@ -119,7 +119,9 @@ final class DataPlane implements Feature {
                         config.get(Settings.TRUST),
                         core.cluster().network().prefix(),
                         core.settings());
-        var containerStep = new ContainerStep(containers, map, names);
+        var containerStep =
+                new ContainerStep(
+                        containers, map, names, new Ipv6Watch(attacher, core.cluster().id()));
         fastPath =
                 new FastPathStep(
                         host, core.kernel(), core.cluster(), config.get(Settings.FAST_PATH));
@@ -169,7 +171,7 @@ final class DataPlane implements Feature {
                 new Pass(
                         core, publisher, step, networks, access, firewall, peers, gateway,
                         fastPath);
-        return new Reconciler(core, pass, peers, gateway, grants, names.publisher());
+        return new Reconciler(core, pass, peers, gateway, grants, step);
     }
 
     @Override

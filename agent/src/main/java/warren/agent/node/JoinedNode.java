@@ -202,6 +202,7 @@ final class JoinedNode implements AutoCloseable {
             throw unsavable.refusal();
         }
         components.docker.leave(force);
+        components.stranded.remember(attached);
         CniEngine.uninstall(core.files());
         components.dataPlane.attachments.detachAll(attached.stream().map(Container::name).toList());
         components.secretRotator.stop();

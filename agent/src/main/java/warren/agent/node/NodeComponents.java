@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.config.AgentConfig;
 import warren.agent.base.config.Settings;
 import warren.agent.base.store.NodeFiles;
@@ -46,10 +48,6 @@ import warren.cluster.node.NodeRecord;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.function.BooleanSupplier;
-
 /// Creates the features of a running node. Only [JoinedNode], which starts and stops them, and
 /// the [Daemon] see this object.
 final class NodeComponents {
@@ -61,6 +59,7 @@ final class NodeComponents {
     final Reconciler reconciler;
     final DockerEngine docker;
     final CniEngine cni;
+    final StrandedAttachments stranded;
     final DiscoveryFeature discovery;
     final ClockWatch clock;
     final JoinFeature joins;
@@ -104,6 +103,7 @@ final class NodeComponents {
         discovery = new DiscoveryFeature(core);
         docker = new DockerEngine(core, attachments, discovery.own());
         gossip.networks().onChange(docker::wake);
+        stranded = new StrandedAttachments(core);
         cni = new CniEngine(files, cluster, attachments, gossip.networks());
         devices =
                 new DeviceFeature(
@@ -153,6 +153,7 @@ final class NodeComponents {
                 dataPlane.attachments,
                 docker,
                 cni,
+                stranded,
                 new NamedNetworks(core, docker),
                 dataPlane.names,
                 dataPlane.names.publisher(),

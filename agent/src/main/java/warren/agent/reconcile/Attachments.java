@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.AddressPool;
@@ -39,16 +47,6 @@ import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
 
 /// Attaches and detaches containers on request. May be called from any thread; all changes run on
 /// the reconcile loop.

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.AddressUse;
 import warren.agent.machine.container.ContainerNames;
@@ -16,13 +22,6 @@ import warren.control.Diagnosis;
 import warren.linux.route.Link;
 import warren.net.IpAddress;
 
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-
 /// Keeps the map's containers and addresses current, and applies the map's MTU to the containers.
 /// Confined to the reconcile loop, except for [#setNames].
 public final class ContainerStep {
@@ -31,14 +30,17 @@ public final class ContainerStep {
     private final Containers containers;
     private final LiveMap map;
     private final Names names;
+    private final Ipv6Watch ipv6;
     private List<AddressPlan.Conflict> conflicts = List.of();
     private int mtu;
 
-    public ContainerStep(Containers containers, LiveMap map, Names names) {
+    public ContainerStep(Containers containers, LiveMap map, Names names, Ipv6Watch ipv6) {
+        this.ipv6 = ipv6;
         this.containers = containers;
         this.map = map;
         this.names = names;
         publish();
+        names.publisher().restore();
     }
 
     public Containers containers() {
@@ -63,6 +65,16 @@ public final class ContainerStep {
             names.publisher().publish();
         }
         return changed;
+    }
+
+    /// Keeps the published names current between passes. Call it at least every second.
+    void pollNames(long nowNanos) {
+        names.publisher().setIpv4Only(ipv6.poll(map.get().local().containers(), nowNanos));
+        names.poll();
+    }
+
+    boolean hasData() {
+        return names.publisher().hasData();
     }
 
     void serveDns() {

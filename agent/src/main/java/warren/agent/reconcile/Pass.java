@@ -2,9 +2,12 @@
 package warren.agent.reconcile;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.PacketFilter;
@@ -24,12 +27,6 @@ import warren.control.TrustRequest;
 import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
 import warren.paths.TunnelMtu;
-
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.OptionalLong;
 
 /// Applies the [NetworkMap] to the kernel and the tunnel. [#run] lists the phases in the order
 /// that keeps plaintext and forbidden traffic out. Confined to the reconcile loop.

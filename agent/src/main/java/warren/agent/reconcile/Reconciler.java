@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.PacketFilter;
@@ -14,7 +20,6 @@ import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.peer.PathLoop;
 import warren.agent.naming.access.GrantExchange;
 import warren.agent.naming.access.GrantMessage;
-import warren.agent.naming.names.NamePublisher;
 import warren.agent.reconcile.Pass.Scope;
 import warren.agent.reconcile.gateway.GatewayStep;
 import warren.cluster.node.NodeRecord;
@@ -23,14 +28,6 @@ import warren.control.TrustRequest;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
 import warren.paths.Contact;
-
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// The thread `reconcile`, which decides when a [Pass] runs, and with which scope.
 ///
@@ -66,7 +63,7 @@ public final class Reconciler implements ReconcileLoop {
     private final PeerStep peers;
     private final GatewayStep gateway;
     private final GrantExchange grants;
-    private final NamePublisher names;
+    private final ContainerStep containers;
 
     /// Whether grants have changed since the timer last ran.
     private boolean grantsChanged;
@@ -77,8 +74,8 @@ public final class Reconciler implements ReconcileLoop {
             PeerStep peers,
             GatewayStep gateway,
             GrantExchange grants,
-            NamePublisher names) {
-        this.names = names;
+            ContainerStep containers) {
+        this.containers = containers;
         this.host = core.host();
         this.loop = host.loop("reconcile", this::onTimer);
         this.schedule = new PassSchedule(host.nanoTime());
@@ -135,7 +132,7 @@ public final class Reconciler implements ReconcileLoop {
     /// Looks for new clients of this node's access rules, and for claims to its names. Called from
     /// any thread.
     public void namesChanged() {
-        if (names.hasData()
+        if (containers.hasData()
                 || map.get().local().containers().stream().anyMatch(it -> it.rule() != null)) {
             loop.offer(
                     () -> {
@@ -240,7 +237,7 @@ public final class Reconciler implements ReconcileLoop {
     }
 
     private long onTimer(long nowNanos) throws IOException {
-        names.poll();
+        containers.pollNames(nowNanos);
         if (grantsChanged || !filter.isRulesetLoaded()) {
             grantsChanged = false;
             partialPass(Scope.CONTAINERS);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import warren.agent.Agent;
 import warren.agent.base.api.CniResponse;
+import warren.agent.base.store.NodeFiles;
 import warren.agent.machine.container.ContainerLink;
 import warren.control.AttachRequest;
 import warren.control.ContainerStatus;
@@ -405,6 +407,35 @@ class CniPluginTest extends PluginTest {
         assertTrue(address().startsWith("10.100.200."), address());
         add.set("internal", "true").fail(FIELD, "cannot be internal");
         add.set("subnet", "\"10.100.201.0/24\"").fail(CONFIGURATION, "remove `subnet`");
+    }
+
+    @Test
+    void theOptionWarrenReplicaKeepsANameWithTheFirstContainer() throws IOException {
+        Call first =
+                call("ADD")
+                        .set("warren.replica", "false")
+                        .set("runtimeConfig", "{\"aliases\":{\"warren\":[\"db\"]}}");
+        first.succeed();
+        first.with("CNI_COMMAND", "DEL").succeed(); // a stop looks the same as a removal
+        first.with("CNI_COMMAND", "ADD").with("CNI_CONTAINERID", "second").succeed();
+        agents.pass(Duration.ofSeconds(3));
+        assertEquals(List.of("db"), agent.daemon().call(Routes.CONTAINERS).getFirst().withheld());
+
+        call("ADD").with("CNI_ARGS", "warren.replica=maybe").fail(CONFIGURATION, "true or false");
+    }
+
+    @Test
+    void aSecondNetworkWithoutTheOptionChangesNoClaim() throws IOException {
+        call("ADD").set("warren.replica", "false").succeed();
+        agents.pass(Duration.ofSeconds(2));
+        String claims = Files.readString(agent.file(NodeFiles.NAME_CLAIMS));
+        call("ADD")
+                .set("name", "\"back\"")
+                .set("subnet", "\"10.100.200.0/24\"")
+                .with("CNI_NETNS", "/run/netns/other")
+                .succeed();
+        agents.pass(Duration.ofSeconds(5));
+        assertEquals(claims, Files.readString(agent.file(NodeFiles.NAME_CLAIMS)));
     }
 
     @Test

@@ -3,10 +3,15 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
@@ -16,13 +21,6 @@ import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.NetworkRequest;
 import warren.control.Routes;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 @ExtendWith(FastCurves.class)
 class ContainerListTest {

@@ -260,6 +260,7 @@ class DiagnosticsTest {
         b.join(
                 new JoinRequest(
                         a.daemon().call(Routes.TOKEN).token(), "b", List.of(), false, null, null));
+        b.attach();
         agents.pass(Duration.ofSeconds(40));
         String handle = old.substring(0, 8);
         for (Agents.Agent each : agents.all()) {

@@ -1,13 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.ConnectException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,9 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
 import tools.jackson.databind.json.JsonMapper;
-
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.machine.container.Availability;
@@ -45,22 +57,6 @@ import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.control.http.UnixHttp;
 import warren.net.IpAddress;
-
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.ConnectException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Whole agents in memory, of which `proxy` serves discovery. The test plays Docker.
 @ExtendWith(FastCurves.class)
@@ -195,6 +191,23 @@ class DiscoveryAgentsTest {
         assertEquals("two", listed());
         proxy.restart();
         assertNeverListsOtherThan("two");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"web, two", "api, one two"})
+    void aStoppingContainerYieldsToTheSameRouteWhateverElseIsShared(String service, String expected)
+            throws IOException {
+        String port = "traefik.http.services.%s.loadbalancer.server.port";
+        share(
+                b,
+                Descriptions.of(1, "one", Map.of(port.formatted("web"), "80")),
+                Readiness.STOPPING);
+        share(
+                c,
+                Descriptions.of(
+                        2, "two", Map.of(port.formatted(service), "80", "prometheus.port", "9100")),
+                Readiness.READY);
+        assertEquals(expected, listed());
     }
 
     /// Traefik needs another 2 s to apply the change.

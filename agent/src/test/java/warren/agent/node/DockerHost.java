@@ -2,7 +2,14 @@
 package warren.agent.node;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.base.store.StateDirectory;
@@ -16,15 +23,6 @@ import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// An agent in memory with its own Docker.
 final class DockerHost {
@@ -146,7 +144,7 @@ final class DockerHost {
 
     @CanIgnoreReturnValue
     Promotion promote(String name) throws IOException {
-        return agent.daemon().call(Routes.PROMOTE, new PromoteRequest(name));
+        return agent.daemon().call(Routes.PROMOTE, new PromoteRequest(name, null, false));
     }
 
     @Override

@@ -42,6 +42,7 @@ import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.store.PendingPeer;
 import warren.control.AttachRequest;
+import warren.control.DataAttachRequest;
 import warren.control.DeviceRequest;
 import warren.control.DialRequest;
 import warren.control.Finding;
@@ -203,6 +204,15 @@ class LostStateTest {
                 MemoryContainer.start(b, "db", null, "a");
                 agents.pass(Duration.ofSeconds(5));
             }
+            case "name-claims" -> {
+                a.host().containers().add("/run/netns/db", 7);
+                a.daemon()
+                        .call(
+                                Routes.ATTACH_WITH_DATA,
+                                new DataAttachRequest(
+                                        new AttachRequest("db", "/run/netns/db", null, null),
+                                        null));
+            }
             case "secret-age" -> a.configure("secret-rotation = 30d\n");
             case "websocket.pem" -> a.configure("websocket = 443\n");
             case "key-age" -> a.daemon().call(Routes.ROTATE_KEY);
@@ -220,6 +230,9 @@ class LostStateTest {
             case "evictions", "pending-join" -> Files.writeString(a.file(name), "obsolete");
             case "docker-rules" ->
                     Files.writeString(a.file(name), "{\"ab12\":{\"warren\":\"web\"}}");
+            case "docker-stranded", "stranded.json" -> Files.writeString(a.file(name), "[ ]");
+            case "compose-services" ->
+                    Files.writeString(a.file(name), "7692c3ad-5e1ecee0.r.w.invalid");
             case "leases.json" -> Files.writeString(a.file(name), "{\"10.100.0.9\":\"web\"}");
             case "device-endpoints" ->
                     Files.writeString(a.file(name), "A".repeat(43) + "= 192.0.2.1:4000\n");

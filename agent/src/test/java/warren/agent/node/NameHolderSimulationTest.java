@@ -4,16 +4,6 @@ package warren.agent.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-
-import warren.cluster.node.FastCurves;
-import warren.control.NodeRequest;
-import warren.control.Routes;
-import warren.net.IpAddress;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +14,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import warren.cluster.node.FastCurves;
+import warren.control.NodeRequest;
+import warren.control.Routes;
+import warren.net.IpAddress;
 
 /// Random starts, stops, removals, promotions, reboots, partitions and forgetting on five nodes,
 /// each of which may have a container `db` that keeps data.

@@ -6,6 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,11 +22,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
-
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.RuntimeBackup;
@@ -33,19 +40,12 @@ import warren.control.DataAttachRequest;
 import warren.control.DetachRequest;
 import warren.control.Diagnosis;
 import warren.control.NodeRequest;
+import warren.control.PromoteRequest;
 import warren.control.Promotion;
 import warren.control.RefusedException;
 import warren.control.Routes;
+import warren.control.WhyRequest;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /// Containers that keep data under one name, on three agents in memory.
 @ExtendWith(FastCurves.class)
@@ -123,12 +123,16 @@ class NameHoldersTest {
         c.up("shop-web-1", false);
         hosts.pass(2);
         assertTrue(c.why("shop-web-1", "db").contains("warren promote db"), "beside a holder");
+        assertEquals(
+                1, c.agent.daemon().call(Routes.WHY, new WhyRequest(null, "db")).attempts().size());
 
         a.docker.stop("db");
         hosts.pass(2);
         String report = c.why("shop-web-1", "db");
         assertTrue(
-                report.contains("db on b is withheld") && report.contains("warren promote db"),
+                report.contains("db on b is withheld")
+                        && report.contains("start that container on a")
+                        && report.contains("warren promote db"),
                 report);
     }
 
@@ -201,7 +205,8 @@ class NameHoldersTest {
     void promotingMovesTheNameAndEndsTheFormerHoldersConnections() throws IOException {
         List<IpAddress> db = startTwo();
         assertEquals(
-                new Promotion("db", List.of("db"), List.of("a"), List.of(), true), b.promote("db"));
+                new Promotion("db", true, List.of("db"), List.of(), List.of("a"), List.of(), true),
+                b.promote("db"));
         hosts.pass(2);
 
         assertLeadsTo("db", db.getLast());
@@ -251,6 +256,23 @@ class NameHoldersTest {
         hosts.pass(2);
         hosts.agents.unite();
         hosts.pass(40);
+        assertLeadsTo("db");
+    }
+
+    @Test
+    void aForgottenHolderStaysWithheldAfterItsSuccessorsRestartAndRemoval() throws IOException {
+        a.runWithData("db");
+        hosts.pass(2);
+        hosts.cutOff(a);
+        hosts.pass(30);
+        b.agent.daemon().call(Routes.FORGET, new NodeRequest("a"));
+        b.restartAgent(hosts.agents);
+        hosts.pass(10);
+        b.runWithData("db");
+        hosts.pass(2);
+        b.docker.remove("db");
+        hosts.agents.unite();
+        hosts.pass(90);
         assertLeadsTo("db");
     }
 
@@ -373,7 +395,8 @@ class NameHoldersTest {
 
         IpAddress standby = c.runWithData("standby", "db");
         hosts.pass(3);
-        c.promote("standby");
+        assertThrows(RefusedException.class, () -> c.promote("standby"));
+        c.agent.daemon().call(Routes.PROMOTE, new PromoteRequest("standby", "shop", false));
         hosts.pass(3);
         assertEquals(Set.of(standby), c.resolve(web, "db"));
         assertEquals(Set.of(staging), c.resolve(stagingWeb, "db"));
@@ -407,6 +430,107 @@ class NameHoldersTest {
         hosts.pass(3);
         assertLeadsTo("db", first);
         assertEquals(List.of(), a.problems(ProblemCode.NAME_SHARED));
+    }
+
+    @Test
+    void projectsThatSharedANameAtTheUpgradeAreReportedUntilOneIsPromoted() throws IOException {
+        IpAddress production = a.up("shop-db-1", true);
+        b.up("staging-db-1", true);
+        hosts.pass(3);
+        upgrade(a, b);
+        assertLeadsTo("db");
+        assertEquals(1, a.problems(ProblemCode.NAME_SHARED).size());
+
+        a.agent.daemon().call(Routes.PROMOTE, new PromoteRequest("db", null, true));
+        hosts.pass(2);
+        assertLeadsTo("db", production);
+        assertEquals(List.of(), b.problems(ProblemCode.NAME_SHARED));
+    }
+
+    @Test
+    void onlyAnExplicitRequestMovesTheClientsOutsideBothProjects() throws IOException {
+        IpAddress staging = b.up("staging-db-1", true);
+        hosts.pass(2);
+        IpAddress production = a.up("shop-db-1", true);
+        hosts.pass(3);
+        assertEquals(List.of("db"), a.promote("db").projectOnly());
+        hosts.pass(2);
+        assertLeadsTo("db", staging);
+        assertThrows(
+                RefusedException.class,
+                () ->
+                        a.agent
+                                .daemon()
+                                .call(Routes.PROMOTE, new PromoteRequest("db", "shpo", true)));
+
+        assertTrue(
+                a.agent
+                        .daemon()
+                        .call(Routes.PROMOTE, new PromoteRequest("db", null, true))
+                        .changed());
+        hosts.pass(2);
+        assertLeadsTo("db", production);
+
+        a.docker.remove("shop-db-1");
+        hosts.pass(2);
+        assertFalse(b.promote("db").changed());
+        hosts.pass(2);
+        assertLeadsTo("db");
+    }
+
+    @Test
+    void aStandbyNeverTakesThePlaceOfAnotherProjectsDatabase() throws IOException {
+        a.up("shop-db-1", true);
+        hosts.pass(2);
+        b.up("staging-db-1", true);
+        c.runWithData("standby", "db");
+        hosts.pass(3);
+        a.docker.remove("shop-db-1");
+        hosts.pass(2);
+        String advice =
+                assertThrows(RefusedException.class, () -> c.promote("standby")).problem().remedy();
+        assertTrue(advice.contains("--project"), advice);
+    }
+
+    @Test
+    void aProjectWithoutDataKeepsItsOwnServiceBesideOtherProjectsData() throws IOException {
+        a.up("shop-db-1", true);
+        hosts.pass(2);
+        IpAddress standby = c.runWithData("standby", "db");
+        hosts.pass(3);
+        c.promote("standby");
+        b.up("staging-db-1", true);
+        IpAddress temporary = b.up("dev-db-1", false);
+        IpAddress client = a.up("dev-web-1", false);
+        IpAddress web = a.up("shop-web-1", false);
+        hosts.pass(3);
+        assertEquals(Set.of(temporary), a.resolve(client, "db"));
+        assertEquals(Set.of(standby), a.resolve(web, "db"));
+    }
+
+    @Test
+    void aBackupOfAStoppedDatabaseDoesNotReleaseItsName() throws IOException {
+        a.runWithData("db", "sql");
+        hosts.pass(2);
+        a.docker.stop("db");
+        a.docker.run("backup", Map.of(), List.of(), "volume-db");
+        hosts.pass(2);
+        b.runWithData("db", "sql");
+        hosts.pass(3);
+        assertLeadsTo("db");
+        assertLeadsTo("sql");
+    }
+
+    @Test
+    void aRenamedContainerLeavesItsNameToNewData() throws IOException {
+        a.runWithData("db");
+        hosts.pass(2);
+        a.docker.stop("db");
+        a.docker.rename("db", "old");
+        hosts.pass(2);
+        IpAddress next = b.runWithData("db");
+        hosts.pass(3);
+        assertLeadsTo("db", next);
     }
 
     /// Restarts the agents with their files as version 0.3.0 writes them.

@@ -41,6 +41,7 @@ import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.control.Status;
 import warren.control.TrustRequest;
+import warren.net.IpAddress;
 
 /// Joining, changing endpoints, restarting and leaving under adverse conditions, in memory.
 @ExtendWith(FastCurves.class)
@@ -193,5 +194,26 @@ class NodeLifecycleTest {
                 MalformedJsonException.class,
                 () -> a.daemon().call(Routes.SET_ENDPOINTS, misspelt));
         assertEquals(1, a.daemon().call(Routes.ENDPOINTS).configured().size());
+    }
+
+    @Test
+    void statusNamesANamespaceThatLeaveHasDetachedUntilItIsAttachedAgain() throws IOException {
+        MemoryContainer.start(b, "db", IpAddress.parse("10.100.200.9"), "web:80");
+        b.leave(new LeaveRequest(true));
+        b.join(
+                new JoinRequest(
+                        a.daemon().call(Routes.TOKEN).token(), "b", List.of(), false, null, null));
+        agents.pass(Duration.ofSeconds(10));
+        b.attach();
+
+        assertEquals(
+                List.of(
+                        "warren attach db --netns /run/netns/db --ip 10.100.200.0/24 --allow web:80"),
+                b.diagnoses().stream()
+                        .filter(ProblemCode.CONTAINER_STRANDED::matches)
+                        .map(it -> it.remedies().getFirst().command())
+                        .toList());
+        MemoryContainer.start(b, "db", null, null);
+        assertFalse(ProblemCode.CONTAINER_STRANDED.isIn(b.diagnoses()));
     }
 }

@@ -4,6 +4,15 @@ package warren.agent.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -11,19 +20,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
 import warren.agent.machine.container.AccessRule;
 import warren.cluster.node.FastCurves;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Two Compose projects with the same service names on one network, on three agents in memory.
 @ExtendWith(FastCurves.class)
@@ -74,6 +73,20 @@ class OwnServicesTest {
         assertEquals(Set.of(other), c.resolve(client, "cache"), "removed");
     }
 
+    @Test
+    void dockersResolverMayNotAnswerWithAnotherProjectsServiceOrWithheldData() throws IOException {
+        a.up("shop-cache-1", false);
+        a.runWithData("db");
+        hosts.pass(2);
+        for (String name : List.of("shop-web-1", "staging-cache-1", "staging-queue-1")) {
+            b.up(name, false);
+        }
+        b.runWithData("standby", "db");
+        hosts.pass(4);
+        assertEquals(Set.of("cache", "db"), b.agent.host().namespaces().guardedNames);
+        assertEquals(Set.of(), a.agent.host().namespaces().guardedNames);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "web:80, shop-web-1",
@@ -121,5 +134,20 @@ class OwnServicesTest {
         a.restartAgent(hosts.agents);
         assertEquals(Set.of(), a.admitted(db));
         assertEquals(Set.of(stagingWeb), a.admitted(stagingDb));
+    }
+
+    @Test
+    void theFirstRulesetOfARestartedAgentKnowsTheProjectsOwnServices() throws IOException {
+        IpAddress db = a.up("shop-db-1", false, AccessRule.OPTION, "web");
+        a.up("staging-db-1", false, AccessRule.OPTION, "web");
+        IpAddress web = a.up("shop-web-1", false);
+        b.up("staging-web-1", false);
+        hosts.pass(15);
+
+        Set<Set<IpAddress>> seen = new HashSet<>();
+        a.agent.host().filter().onLoad(() -> seen.add(a.admitted(db)));
+        a.restartAgent(hosts.agents);
+        hosts.pass(2);
+        assertEquals(Set.of(Set.of(web)), seen);
     }
 }

@@ -113,7 +113,8 @@ final class RecordLimitsTest {
                         "key-rotation",
                         "access-rules",
                         "expiry",
-                        "connection-tests"),
+                        "connection-tests",
+                        "name-claims"),
                 peer.capabilities());
         assertEquals(List.of(new VersionCount(peer.version(), 1)), a.status().peerVersions());
 

@@ -23,6 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
 import warren.cluster.node.FastCurves;
+import warren.control.DetachRequest;
 import warren.control.ErrorResponse;
 import warren.control.RefusedException;
 import warren.control.Route;
@@ -58,6 +59,7 @@ final class RouteJsonTest {
         c.powerOff();
         agents.pass(Duration.ofMinutes(2));
         inspectDeadNode(a);
+        promote(a);
         removeEverything(a, b);
         useSecretFiles();
 
@@ -120,6 +122,14 @@ final class RouteJsonTest {
                 "{'container':{'name':'db','netns':'/run/netns/db'},'allow':'web:5432'}");
         agents.pass(Duration.ofSeconds(20));
         get(a, "containers", "rules", "shared", "addresses", "fast-path");
+    }
+
+    private void promote(Agents.Agent a) throws IOException {
+        a.host().containers().add("/run/netns/store", 3);
+        post(a, "attach/data", "{'container':{'name':'store','netns':'/run/netns/store'}}");
+        post(a, "promote", "{'name':'store'}");
+        post(a, "promote", "{'name':'web'}");
+        a.daemon().call(Routes.DETACH, new DetachRequest("store"));
     }
 
     private void inspectHealthyCluster(Agents.Agent a, Agents.Agent b) {

@@ -5,15 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.machine.container.Availability;
@@ -21,7 +29,9 @@ import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
+import warren.agent.machine.dns.DnsHeader;
 import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.firewall.AddressTranslator;
 import warren.agent.machine.host.MemoryDns;
 import warren.agent.machine.host.MemoryTranslator;
 import warren.agent.naming.names.Dns;
@@ -31,15 +41,6 @@ import warren.control.DetachRequest;
 import warren.control.Routes;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /// Whole agents in memory, of which `a` has a client of the service `app`. The test plays Docker.
 @ExtendWith(FastCurves.class)
@@ -232,16 +233,16 @@ class StableAgentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aDisconnectedClientKeepsItsNamesAsLongAsItsNamespace(boolean sameNamespace)
-            throws IOException {
+    @CsvSource({"1, 1, true", "2, 2, false", "1, 2, false"}) // the kernel reuses inodes
+    void aDisconnectedClientKeepsItsNamesAsLongAsItsNamespace(
+            int inode, int cookie, boolean sameNamespace) throws IOException {
         String address = resolve();
         a.daemon().call(Routes.DETACH, new DetachRequest("a"));
         agents.pass(Duration.ofSeconds(1));
         a.restart();
         agents.pass(Duration.ofSeconds(40));
         kernel.history.clear();
-        kernel.namespace = new NamespaceId(1, sameNamespace ? 1 : 2);
+        kernel.namespace = new AddressTranslator.Namespace(new NamespaceId(1, inode), cookie);
         a.attach();
         agents.pass(Duration.ofSeconds(2));
         assertEquals(
@@ -255,5 +256,47 @@ class StableAgentsTest {
         resolve();
         setState(b, state);
         assertEquals(List.of(Set.of(c.container())), kernel.keptFlows);
+    }
+
+    @Test
+    void theFlowOfAnOpenConnectionMovesOnceTheClientGivesItUp() throws IOException {
+        resolve();
+        kernel.hasOpenConnections = true;
+        b.powerOff();
+        agents.pass(Duration.ofSeconds(60));
+        kernel.keptFlows.clear();
+
+        kernel.hasOpenConnections = false;
+        agents.pass(Duration.ofSeconds(4));
+        assertEquals(List.of(Set.of(c.container())), kernel.keptFlows);
+        agents.pass(Duration.ofSeconds(60));
+        assertEquals(1, kernel.keptFlows.size(), "nothing is left to move");
+        assertFalse(ProblemCode.STABLE_ADDRESS_FAILED.isIn(a.diagnoses()));
+    }
+
+    @Test
+    void aReplicaWithoutIpv6HasNoAaaaRecord() throws IOException {
+        DnsQuery query = DnsQuery.parse(Dns.query("app.warren.internal", "AAAA"), false);
+        Supplier<Integer> records =
+                () ->
+                        DnsHeader.answerCount(
+                                a.host()
+                                        .dns()
+                                        .answer(
+                                                query,
+                                                List.of(a.container()),
+                                                MemoryDns::noUpstream)
+                                        .join());
+        assertEquals(2, records.get());
+
+        b.host().containers().ipv4Only.add(b.container());
+        agents.pass(Duration.ofMinutes(2));
+        assertEquals(1, records.get());
+
+        c.host().containers().ipv4Only.add(c.container());
+        c.restart();
+        agents.pass(Duration.ofSeconds(10));
+        assertEquals(0, records.get());
+        assertEquals(2, a.resolve("app").split("[ ,]+", -1).length);
     }
 }

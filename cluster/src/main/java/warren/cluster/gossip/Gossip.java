@@ -1,8 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-
 import warren.cluster.join.JoinAction;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
@@ -23,17 +32,6 @@ import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.net.IpAddress;
-
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.random.RandomGenerator;
 
 /// The membership of a cluster as one node sees it: failure detection, dissemination and
 /// anti-entropy, see `docs/internals/protocols.md`. This class is the interface to the *owner*, the

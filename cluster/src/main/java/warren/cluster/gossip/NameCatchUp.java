@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Compares names with peers after a start, until every bucket has matched a peer's hash at least
 /// once. Under churn, all buckets may never match at the same time. Confined to the gossip loop.

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
-
 import warren.cluster.gossip.GossipDatagram.PageId;
 import warren.cluster.gossip.GossipUpdate.PageNumber;
 import warren.cluster.node.BoundedMap;
@@ -12,12 +16,6 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireWriter;
-
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
 /// Replicates container names. A new page is pushed at once along a broadcast tree. Rumours repair
 /// what the push missed: a rumour announces a page's version in about twenty bytes, and a node that
@@ -96,7 +94,8 @@ final class NameExchange {
     /// See [Gossip#restoreNames].
     void restore(List<NamePage> saved) {
         for (NamePage page : saved) {
-            MemberEntry entry = tree.get(page.node());
+            // A forgotten node may return, so a successor must still know its claims to names.
+            MemberEntry entry = page.node().equals(self.id) ? self : roster.get(page.node());
             if (entry == self) {
                 own.restore(page);
             } else if (entry != null && makeRoom()) {

@@ -32,8 +32,14 @@ public final class StandInImages {
 
     private StandInImages() {}
 
-    public static void busybox(Docker docker) {
-        build(docker, "busybox", "", "CMD [\"sh\"]");
+    /// @param instructions further ones, as in a Dockerfile
+    public static void busybox(Docker docker, String... instructions) {
+        build(
+                docker,
+                "busybox",
+                "",
+                Stream.concat(Stream.of("CMD [\"sh\"]"), Stream.of(instructions))
+                        .toArray(String[]::new));
     }
 
     /// It has no default configuration: mount `/etc/nginx/nginx.conf`.

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.base.problem;
 
-import warren.control.Diagnosis;
-import warren.control.Remedy;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import warren.control.Diagnosis;
+import warren.control.Remedy;
 
 /// Every kind of problem. The labels are part of the API: never rename one.
 /// `docs/reference/diagnostics.md` lists them.
@@ -109,6 +108,7 @@ public enum ProblemCode {
     CONTAINER_FIREWALL(Impact.CONTAINERS),
     CONTAINER_MISSING(Impact.CONTAINERS),
     CONTAINER_PAUSED(Impact.CONTAINERS),
+    CONTAINER_STRANDED(Impact.OTHER),
     CONTAINER_UNREACHABLE(Impact.OTHER),
     DNS_FAILED(Impact.OTHER),
     DOCKER_DOWN(Impact.OTHER),

@@ -3,8 +3,14 @@ package warren.agent.base.store;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
@@ -26,14 +32,6 @@ import warren.control.ProblemException;
 import warren.control.Remedy;
 import warren.net.PrivateKey;
 import warren.tunnel.files.TimestampFiles;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.List;
-import java.util.function.Function;
 
 /// The files of a node that belongs to a cluster. `records` is written last and shows that the
 /// others are complete: without it the machine counts as uninitialised.
@@ -61,6 +59,8 @@ import java.util.function.Function;
 /// | `device-endpoints`| where each device last connected from       | reconcile loop          |
 /// | `rules.json`      | the containers' access rules                | reconcile loop          |
 /// | `docker-rules`    | the rules that Docker's containers keep     | Docker loop             |
+/// | `docker-stranded` | Docker connections that `leave` has ended   | leave, `docker enable`  |
+/// | `stranded.json`   | the same for the other engines              | leave, status           |
 /// | `grants`          | the addresses that other nodes' rules admit | reconcile loop          |
 /// | `name-claims`     | the names that sets of data hold or lack    | Docker, reconcile loop  |
 /// | `compose-services`| the Compose services that have containers   | Docker loop             |
@@ -114,6 +114,8 @@ public record NodeFiles(StateDirectory directory) {
     public static final String DEVICE_ENDPOINTS = "device-endpoints";
     public static final String RULES = "rules.json";
     public static final String DOCKER_RULES = "docker-rules";
+    public static final String DOCKER_STRANDED = "docker-stranded";
+    public static final String STRANDED = "stranded.json";
     public static final String GRANTS = "grants";
     public static final String NAME_CLAIMS = "name-claims";
     public static final String COMPOSE_SERVICES = "compose-services";
@@ -346,7 +348,6 @@ public record NodeFiles(StateDirectory directory) {
                         DEVICES,
                         DEVICE_ENDPOINTS,
                         RULES,
-                        DOCKER_RULES,
                         GRANTS,
                         NAME_CLAIMS,
                         COMPOSE_SERVICES,
@@ -363,6 +364,10 @@ public record NodeFiles(StateDirectory directory) {
                         MIGRATING,
                         EVICTIONS)) {
             directory.delete(file);
+        }
+        if (directory.read(DOCKER_STRANDED)
+                == null) { // otherwise those containers keep their rules
+            directory.delete(DOCKER_RULES);
         }
         directory.deleteSubdirectory(BACKUP);
         directory.deleteSubdirectory(DESCRIPTIONS);

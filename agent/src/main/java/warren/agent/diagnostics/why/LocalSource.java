@@ -80,7 +80,9 @@ final class LocalSource {
             take(source, connections.size(), forMember);
             List<WhyReport> overIpv6 =
                     tryAll(
-                            connections.stream().map(Connection::overIpv6).toList(),
+                            connections.stream()
+                                    .map(it -> names.hasIpv6(it.address()) ? it.overIpv6() : it)
+                                    .toList(),
                             toPausedReplica());
             results = WhyReport.ofBothVersions(results, overIpv6);
         }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.cni;
 
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-
 import warren.agent.engine.cni.CniException.Code;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.ContainerNames;
@@ -17,13 +21,6 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
-
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// The optional parameters of an `ADD`
 /// ([conventions](https://github.com/containernetworking/cni/blob/main/CONVENTIONS.md)).

@@ -1,26 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.cni;
 
-import org.jspecify.annotations.Nullable;
-
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
-
-import warren.agent.base.api.CniResponse;
-import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.DataSet;
-import warren.control.text.NameList;
-import warren.control.text.UserText;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import warren.agent.base.api.CniResponse;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.DataSet;
+import warren.control.text.NameList;
+import warren.control.text.UserText;
 
 /// Implements the [plugin API](https://github.com/containers/netavark/blob/main/plugin-API.md) of
 /// Podman's netavark by translating each subcommand into the equivalent CNI call.

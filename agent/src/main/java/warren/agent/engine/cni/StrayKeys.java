@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.cni;
 
-import org.jspecify.annotations.Nullable;
-
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
-
-import warren.agent.engine.cni.CniException.Code;
-import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.DataSet;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import warren.agent.engine.cni.CniException.Code;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.DataSet;
 
 /// Refuses keys that are meant for Warren and would have no effect, because ignoring them could
 /// leave a container open. Pure.

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import java.util.Locale;
 import tools.jackson.databind.JsonNode;
-
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.naming.discovery.ShareLabel;
-
-import java.util.Collection;
-import java.util.Locale;
 
 /// What Compose's labels say about a container. Immutable.
 ///
@@ -27,12 +24,12 @@ record ComposeLabels(String project, String service, Role role) {
         HOOK
     }
 
-    /// @param aliases the container's aliases on all networks
-    static ComposeLabels parse(JsonNode labels, Collection<String> aliases) {
+    /// @param inspect the container's other settings; without them, some hooks count as [Role#NONE]
+    static ComposeLabels parse(JsonNode labels, JsonNode inspect) {
         String project = labels.path(ShareLabel.COMPOSE_PROJECT).stringValue("");
         String service = labels.path(ShareLabel.COMPOSE_SERVICE).stringValue("");
-        // Only this alias reveals a hook of Compose 5.3.0 to 5.5.0.
-        Role unlabelled = aliases.contains(project + "-" + service + "-0") ? Role.HOOK : Role.NONE;
+        Role unlabelled =
+                looksLikeHook(inspect, project + "-" + service + "-0") ? Role.HOOK : Role.NONE;
         Role role =
                 switch (labels.path(ShareLabel.COMPOSE_ONE_OFF).stringValue("")) {
                     case "False" -> Role.REPLICA;
@@ -43,6 +40,17 @@ record ComposeLabels(String project, String service, Role role) {
             return new ComposeLabels(project, "", Role.NONE);
         }
         return new ComposeLabels(project, service, labels.has(HOOK) ? Role.HOOK : role);
+    }
+
+    /// A hook of Compose 5.3.0 to 5.5.0 has only the labels of its project and service, like a
+    /// container of `docker run` from an image that Compose has built. But it has the number 0 in
+    /// its default alias, and it borrows the volumes of a replica and removes itself.
+    private static boolean looksLikeHook(JsonNode inspect, String alias) {
+        return (inspect.at("/HostConfig/AutoRemove").booleanValue(false)
+                        && !inspect.at("/HostConfig/VolumesFrom").isEmpty())
+                || inspect.at("/NetworkSettings/Networks")
+                        .valueStream()
+                        .anyMatch(it -> DockerContainer.names("", it).contains(alias));
     }
 
     boolean isReplica() {

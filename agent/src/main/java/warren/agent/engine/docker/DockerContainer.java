@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import tools.jackson.databind.JsonNode;
-
-import warren.agent.machine.dns.ResolverFiles;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -12,6 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import warren.agent.machine.dns.ResolverFiles;
 
 /// The parts of `docker inspect` that determine a container's DNS names, readiness and access
 /// rules.
@@ -86,10 +84,7 @@ record DockerContainer(
                 name,
                 DockerState.parse(inspect.path("State")),
                 StopSettings.parse(inspect.path("Config")),
-                DockerLabels.parse(
-                                inspect.at("/Config/Labels"),
-                                endpoints.stream().flatMap(it -> it.names.stream()).toList())
-                        .withAnnotations(inspect.at("/HostConfig/Annotations")),
+                DockerLabels.parse(inspect).withAnnotations(inspect.at("/HostConfig/Annotations")),
                 DescriptionState.UNREAD,
                 DiscoveryMount.parse(inspect.path("Mounts")),
                 inspect.at("/HostConfig/NetworkMode").stringValue(""),

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import warren.agent.machine.container.DataSet;
-import warren.agent.naming.discovery.EncodedDescription;
-
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import warren.agent.machine.container.DataSet;
+import warren.agent.naming.discovery.EncodedDescription;
 
 /// Decides whether a Docker container keeps data of its own, and which containers form one set with
 /// it. Pure.

@@ -2,12 +2,26 @@
 package warren.agent.engine.docker;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
-
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.api.JsonServer;
 import warren.agent.base.config.Settings;
 import warren.agent.base.problem.CheckResult;
@@ -33,22 +47,6 @@ import warren.control.DockerNetwork;
 import warren.control.Outcome;
 import warren.control.Placement;
 import warren.control.Routes;
-
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 
 /// The Docker integration. Once enabled, it creates Warren's networks in Docker and serves the
 /// driver. Public methods are called from any thread.
@@ -78,6 +76,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
     private final DockerPlugin plugin;
     private final DockerApi docker;
     private final KeptRules kept;
+    private final StrandedContainers stranded;
 
     /// Held while the driver is enabled, disabled or stopped.
     private final ReentrantLock lock = new ReentrantLock();
@@ -101,6 +100,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
         this.attachments = attachments;
         Path apiSocket = core.config().get(Settings.DOCKER_SOCKET).orElse(null);
         this.docker = new DockerClient(apiSocket, System.getenv("DOCKER_HOST"), host);
+        this.stranded = new StrandedContainers(docker, files.directory());
         this.networks = new DockerNetworks(docker, cluster, gossip.networks());
         LeaseMatcher leases = new LeaseMatcher(docker, background, LeaseMatcher.INSPECT_TIMEOUT);
         this.plugin =
@@ -113,6 +113,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
         registry.addRoute(Routes.ENABLE_DOCKER, _ -> enable());
         registry.addRoute(Routes.DISABLE_DOCKER, _ -> disable());
         registry.addFindings(Check.CONTAINERS, this::markerProblems);
+        registry.addFinding(Check.CONTAINERS, stranded::problem);
         registry.addFindings(Check.CONTAINERS, this::unknownNetworks);
         registry.addFindings(Check.CONTAINERS, this::problems);
         registry.addFindings(Check.CONTAINERS, this::ruleProblems);
@@ -125,16 +126,20 @@ public final class DockerEngine implements AutoCloseable, Feature {
         }
     }
 
-    /// Creates the networks in Docker. Idempotent.
+    /// Creates the networks in Docker, and connects the containers that have lost them. Idempotent.
     private Outcome<DockerNetwork> enable() throws IOException {
+        var reconnected = new AtomicBoolean();
         Outcome<DockerNetwork> outcome =
                 withDriver(
                         () -> {
+                            stranded.disconnectRunning(() -> DockerWatch.held(attachments));
                             networks.reconcile();
                             files.enableDocker(true);
+                            notifyWatch(DockerWatch::dockerIsActive);
+                            reconnected.set(
+                                    stranded.reconnect(() -> DockerWatch.held(attachments)));
                         });
-        notifyWatch(DockerWatch::dockerIsActive);
-        return outcome;
+        return new Outcome<>(outcome.get(), outcome.changed() || reconnected.get());
     }
 
     /// Removes all of Warren's networks from Docker.
@@ -202,7 +207,11 @@ public final class DockerEngine implements AutoCloseable, Feature {
     /// Blocks for requests to Docker unless a running container has exactly this name.
     public Placement placement(String containerName) {
         Driver now = driver;
-        return now == null ? Placement.NONE : now.watch.placements().find(containerName);
+        Placement found = now == null ? Placement.NONE : now.watch.placements().find(containerName);
+        String name = Objects.requireNonNullElse(found.name(), containerName);
+        return stranded.names().contains(name)
+                ? new Placement(Placement.Kind.OTHER, null, Placement.State.STRANDED, name, null)
+                : found;
     }
 
     /// The files by which a running Docker container resolves names. Does not block.
@@ -327,6 +336,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
             return;
         }
         try {
+            locked(stranded::rememberAll);
             disable();
         } catch (IOException e) {
             if (!force) {

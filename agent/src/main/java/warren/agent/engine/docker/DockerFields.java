@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import java.io.InputStream;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.filter.FilteringParserDelegate;
 import tools.jackson.core.filter.TokenFilter;
@@ -10,12 +12,7 @@ import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
-
 import warren.agent.machine.container.AccessRule;
-
-import java.io.InputStream;
-import java.util.Set;
-import java.util.regex.Pattern;
 
 /// Selects the fields of Docker's responses that the agent uses. All other fields are skipped
 /// without buffering, because an image's labels and commands can have any size.
@@ -54,6 +51,10 @@ final class DockerFields extends TokenFilter {
                     "Mounts",
                     "HostsPath",
                     "ResolvConfPath",
+                    "AutoRemove",
+                    "VolumesFrom",
+                    "MacAddress",
+                    "GwPriority",
                     "Source",
                     "Type",
                     "Destination",
@@ -128,7 +129,7 @@ final class DockerFields extends TokenFilter {
         if (name.equals("Labels") || name.equals("Annotations")) {
             return CONTAINER_LABELS;
         }
-        if (name.equals("DriverOpts") || name.equals("Volumes")) {
+        if (name.equals("DriverOpts") || name.equals("IPAMConfig") || name.equals("Volumes")) {
             return TokenFilter.INCLUDE_ALL;
         }
         return FIELDS.contains(name) ? this : null;

@@ -1,16 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.ContainerNames;
-import warren.agent.machine.container.EngineContents;
-import warren.agent.machine.container.Readiness;
-import warren.agent.machine.container.ServiceId;
-import warren.agent.machine.container.Share;
-import warren.control.text.UserText;
-
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -25,6 +15,14 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.container.Share;
+import warren.control.text.UserText;
 
 /// The containers that run, belong to a Compose service or are on a user-defined network, kept
 /// current from events. Confined to the Docker loop.

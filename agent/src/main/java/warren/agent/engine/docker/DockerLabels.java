@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import java.util.List;
+import java.util.Set;
 import tools.jackson.databind.JsonNode;
-
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.DataSet;
 import warren.agent.naming.discovery.ShareLabel;
-
-import java.util.Collection;
-import java.util.List;
-import java.util.Set;
 
 /// The labels of a container that Warren uses. Immutable.
 ///
@@ -30,11 +27,11 @@ record DockerLabels(
                     ShareLabel.COMPOSE_ONE_OFF,
                     ComposeLabels.HOOK);
 
-    /// @param aliases see [ComposeLabels#parse]
-    static DockerLabels parse(JsonNode labels, Collection<String> aliases) {
+    static DockerLabels parse(JsonNode inspect) {
+        JsonNode labels = inspect.at("/Config/Labels");
         return new DockerLabels(
                 new ShareLabel(labels.path(ShareLabel.NAME).stringValue("")),
-                ComposeLabels.parse(labels, aliases),
+                ComposeLabels.parse(labels, inspect),
                 labels.propertyNames().stream()
                         .filter(it -> !KNOWN.contains(it) && !RuleSetting.isMisspeltLabel(it))
                         .toList(),

@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import warren.agent.engine.docker.DockerContainer.Endpoint;
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.ComposeProject;
-import warren.agent.machine.container.ContainerNames;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,6 +12,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import warren.agent.engine.docker.DockerContainer.Endpoint;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ContainerNames;
 
 /// Derives the DNS names of Warren endpoints from a snapshot of this host's containers.
 final class DockerNames {

@@ -1,13 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import org.jspecify.annotations.Nullable;
-
-import tools.jackson.databind.JsonNode;
-
-import warren.control.Placement;
-import warren.control.text.NameText;
-
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +10,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import warren.control.Placement;
+import warren.control.text.NameText;
 
 /// Describes the containers that Warren's DNS does not know by the name that a user has given: the
 /// container's own name, an alias or its Compose service. Thread-safe.
@@ -131,7 +128,7 @@ record DockerPlacements(
                         .filter(it -> endpoints(it, networks).findAny().isPresent())
                         .toList();
         for (JsonNode each : candidates) {
-            if (isWanted.test(ComposeLabels.parse(each.path("Labels"), List.of()).replicaOf())) {
+            if (isWanted.test(ComposeLabels.parse(each.path("Labels"), each).replicaOf())) {
                 return Optional.of(each);
             }
         }

@@ -1,26 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import org.jspecify.annotations.Nullable;
-
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-
-import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.DataSet;
-import warren.agent.machine.firewall.PublishedPortRules;
-import warren.agent.machine.kernel.NodeNetwork;
-import warren.agent.reconcile.Attachments;
-import warren.cluster.node.ClusterDescriptor;
-import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.NodeAddress;
-import warren.cluster.node.OverlayNetwork;
-import warren.control.text.UserText;
-import warren.net.IpAddress;
-import warren.net.IpPrefix;
-
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -35,6 +15,23 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.firewall.PublishedPortRules;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.agent.reconcile.Attachments;
+import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.text.UserText;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// Docker's network and IPAM driver `warren`: implements libnetwork's remote driver protocol
 /// (`libnetwork/docs/remote.md` and `ipam.md` in moby). Thread-safe.
@@ -53,6 +50,8 @@ final class DockerPlugin {
 
     /// The IPAM address space of Warren's address pools.
     private static final String SPACE = "warren";
+
+    private static final String MAC_PREFIX = "02:57:";
 
     private static final int TCP = 6;
     private static final int UDP = 17;
@@ -298,7 +297,12 @@ final class DockerPlugin {
 
     /// A locally administered MAC address that is unique to the IP address.
     private static String mac(IpAddress address) {
-        return "02:57:" + HexFormat.ofDelimiter(":").formatHex(address.toBytes());
+        return MAC_PREFIX + HexFormat.ofDelimiter(":").formatHex(address.toBytes());
+    }
+
+    /// Whether the driver has chosen this MAC address, and not the user.
+    static boolean isOwnMac(String mac) {
+        return mac.startsWith(MAC_PREFIX);
     }
 
     private static String endpoint(JsonNode request) {

@@ -3,6 +3,7 @@ package warren.agent.engine.docker;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.ProblemCode;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.control.Diagnosis;
@@ -163,5 +164,22 @@ final class DockerProblems {
                                 + ", and create the network again on any node",
                         "warren network remove %1$s && warren network create %2$s%1$s"
                                 .formatted(name, network.internal() ? "--internal " : ""));
+    }
+
+    /// @param failure why the last attempt to connect one of them has failed; null if there was
+    /// none
+    static Diagnosis stranded(String containers, @Nullable String failure) {
+        Diagnosis problem =
+                ProblemCode.CONTAINER_STRANDED.of(
+                        "Docker containers have lost their Warren network: " + containers);
+        return failure == null
+                ? problem.because("this node has left a cluster since they were connected")
+                        .fix(
+                                "connect them again, with their aliases and access rules",
+                                "warren docker enable")
+                : problem.because(failure)
+                        .fix(
+                                "create the missing network, or recreate or remove the container, and then run this",
+                                "warren docker enable");
     }
 }

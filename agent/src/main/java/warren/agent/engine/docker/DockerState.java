@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import tools.jackson.databind.JsonNode;
-
-import warren.agent.machine.container.Readiness;
-
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import tools.jackson.databind.JsonNode;
+import warren.agent.machine.container.Readiness;
 
 /// The part of a container's state that events change. Immutable.
 ///

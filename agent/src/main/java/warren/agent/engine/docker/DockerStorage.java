@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import tools.jackson.databind.JsonNode;
-
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// What a container has mounted for writing. Immutable.
 ///
@@ -85,7 +84,6 @@ record DockerStorage(List<Mount> mounts, String image, int pid, boolean keepsDat
             // The container's own list stands in for an image that Docker no longer has.
             found =
                     !response.isSuccess()
-                            || !response.body().has("Config")
                             || local.stream().anyMatch(it -> it.touches(volumes(response.body())));
         }
         return new DockerStorage(mounts, image, pid, found);

@@ -1,20 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
-import org.jspecify.annotations.Nullable;
-
-import tools.jackson.databind.JsonNode;
-
-import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.ContainerNames;
-import warren.agent.machine.dns.ResolverFiles;
-import warren.agent.machine.host.Loop;
-import warren.agent.naming.discovery.OwnDescriptions;
-import warren.agent.reconcile.Attachments;
-import warren.control.Diagnosis;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -29,6 +15,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.dns.ResolverFiles;
+import warren.agent.machine.host.Loop;
+import warren.agent.naming.discovery.OwnDescriptions;
+import warren.agent.reconcile.Attachments;
+import warren.control.Diagnosis;
 
 /// Runs on the Docker loop: follows events, settles access rules, publishes container names, and
 /// schedules resyncs. [#run] is confined to the loop; the other methods are thread-safe.
@@ -271,7 +268,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     /// user-defined network may have an access rule to keep, which the list does not show.
     private static boolean isRelevant(JsonNode listed) {
         return listed.path("State").stringValue("").matches("running|paused")
-                || ComposeLabels.parse(listed.path("Labels"), List.of()).isReplica()
+                || ComposeLabels.parse(listed.path("Labels"), listed).isReplica()
                 || DockerContainer.parse(listed).hasUserDefinedNetwork();
     }
 

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.DataSet;
 import warren.agent.naming.discovery.Description;
@@ -12,11 +15,6 @@ import warren.control.Diagnosis;
 import warren.control.Placement;
 import warren.control.text.NameList;
 import warren.control.text.UserText;
-
-import java.util.List;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Reports the labels of a container that do not have the intended effect.
 final class LabelProblems {

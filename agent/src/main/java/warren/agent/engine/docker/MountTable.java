@@ -55,6 +55,8 @@ record MountTable(Set<String> excluded) {
 
     /// True also for an unknown mount point, because withholding a name is the safer mistake.
     boolean isLocalAndDurable(String mountPoint) {
-        return !excluded.contains(mountPoint);
+        // The kernel shows the target of a symbolic link, which `/var/run` is in most images.
+        return !excluded.contains(mountPoint)
+                && !excluded.contains(mountPoint.replaceFirst("^/var/run(?=/|$)", "/run"));
     }
 }

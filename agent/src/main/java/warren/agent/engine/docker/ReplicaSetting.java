@@ -2,7 +2,6 @@
 package warren.agent.engine.docker;
 
 import tools.jackson.databind.JsonNode;
-
 import warren.agent.machine.container.DataSet;
 
 /// What a container's labels, or the options of one of its connections, say in `warren.replica`.

@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-
 import tools.jackson.databind.JsonNode;
-
 import warren.agent.machine.container.AccessRule;
 import warren.agent.naming.discovery.Description;
 import warren.agent.naming.discovery.ShareLabel;
 import warren.control.text.Spelling;
 import warren.control.text.UserText;
-
-import java.util.regex.Pattern;
 
 /// What a container's labels, or the options of one of its connections, say about its access rule.
 sealed interface RuleSetting {

@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
-import org.jspecify.annotations.Nullable;
-
-import tools.jackson.databind.JsonNode;
-
-import warren.control.text.Spelling;
-import warren.control.text.UserText;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import warren.control.text.Spelling;
+import warren.control.text.UserText;
 
 /// The clients that may connect to a container. Immutable.
 ///

@@ -44,6 +44,10 @@ public interface Attacher extends AutoCloseable {
     /// @param network the IPv4 prefix of the network that it is on
     @Nullable LinkFault fault(Container container, IpPrefix network);
 
+    /// Whether the container has its IPv4 address, but not this IPv6 address. False if its
+    /// namespace cannot be inspected.
+    boolean lacksIpv6(Container container, IpAddress ipv6);
+
     /// Sets the MTU of the container's end, if it differs.
     void resize(Container container, int mtu) throws IOException;
 

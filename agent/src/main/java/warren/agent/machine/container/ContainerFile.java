@@ -1,17 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
-
-import warren.agent.base.store.NodeFiles;
-import warren.agent.base.store.StateDirectory;
-import warren.agent.base.store.StateFile;
-import warren.linux.namespace.NamespaceId;
-import warren.net.IpAddress;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -19,6 +8,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.base.store.StateFile;
+import warren.linux.namespace.NamespaceId;
+import warren.net.IpAddress;
 
 /// `containers.json`: the attached containers, so that a restarted agent can adopt them. Each entry
 /// repeats the container's rule, in case the [RuleFile] is lost.
@@ -27,6 +25,12 @@ public final class ContainerFile {
 
     public static List<Container> load(StateDirectory directory) throws IOException {
         return directory.read(NodeFiles.CONTAINERS, ContainerFile::parse, List.of());
+    }
+
+    /// Another file in the same format.
+    public static StateFile<List<Container>> in(StateDirectory directory, String name) {
+        return new StateFile<>(
+                directory, name, List.of(), ContainerFile::parse, ContainerFile::encode);
     }
 
     /// @throws IllegalArgumentException saying what is wrong

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
-import warren.agent.machine.dns.DnsQuery;
-import warren.cluster.node.NamedAddress;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import warren.cluster.node.NamedAddress;
 
 /// What DNS needs to know about one attachment of a container, as its engine reports it.
 ///
@@ -57,8 +55,18 @@ public record ContainerNames(
     public List<String> dnsNames() {
         return Stream.concat(Stream.of(title), aliases.stream())
                 .map(name -> NamedAddress.ofTitle(name).replaceFirst("\\.$", ""))
-                .filter(DnsQuery::isName)
+                .filter(ContainerNames::isDomainName)
                 .distinct()
                 .toList();
+    }
+
+    /// Whether the text has at most 253 characters, in labels of 1 to 63 (RFC 1035 section 2.3.4).
+    public static boolean isDomainName(String text) {
+        return text.length() <= 253
+                && Stream.of(text.split("\\.", -1))
+                        .allMatch(
+                                label ->
+                                        !label.isEmpty()
+                                                && label.length() <= NamedAddress.MAX_LENGTH);
     }
 }

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
+import java.util.Optional;
 import tools.jackson.databind.JsonNode;
-
 import warren.control.text.NameHash;
 import warren.control.text.UserText;
-
-import java.util.Optional;
 
 /// The data that a container keeps. Only one set of data holds a name at a time.
 ///

@@ -70,12 +70,14 @@ final class ContainerResolvers {
     /// The attachments of each namespace whose last update succeeded.
     private final Map<NamespaceId, List<Container>> served = new HashMap<>();
 
+    private volatile ContainerDnsRules nextDockerRules = ContainerDnsRules.DOCKER;
     private volatile boolean closed;
 
     // Guarded by `this`.
     private List<Container> containers = List.of();
     private Map<String, Long> missingSinceNanos = Map.of();
     private ContainerDnsRules hostRules = ContainerDnsRules.forHostServers(List.of());
+    private ContainerDnsRules dockerRules = ContainerDnsRules.DOCKER;
 
     ContainerResolvers(DnsListener.Shared shared, Upstream hostUpstream) {
         this(shared, hostUpstream, NAMESPACE_TIMEOUT);
@@ -109,6 +111,11 @@ final class ContainerResolvers {
         LockSupport.unpark(watcher);
     }
 
+    /// See [DnsListeners#guard]. The next sweep applies the change.
+    void guard(Set<String> names) {
+        nextDockerRules = ContainerDnsRules.forDocker(names);
+    }
+
     private void watch() {
         long sweptNanos = System.nanoTime();
         while (!closed) {
@@ -136,6 +143,10 @@ final class ContainerResolvers {
     private synchronized void reconcile(Set<String> due) {
         if (closed) {
             return;
+        }
+        if (!nextDockerRules.equals(dockerRules)) {
+            dockerRules = nextDockerRules;
+            served.clear();
         }
         Map<NamespaceId, List<Container>> wanted = new HashMap<>();
         Set<@Nullable NamespaceId> checked = new HashSet<>();
@@ -211,7 +222,7 @@ final class ContainerResolvers {
                 resolver = new NamespaceResolver(shared, hostUpstream, id, attachments);
                 resolvers.put(id, resolver);
             }
-            resolver.update(attachments, hostRules, System.nanoTime());
+            resolver.update(attachments, hostRules, dockerRules, System.nanoTime());
             failures.remove(id);
             served.put(id, attachments);
         } catch (IOException | RuntimeException e) { // one container must not stop the watcher

@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 
@@ -14,6 +15,10 @@ public interface DnsListeners extends Closeable {
     ///
     /// @param devices whether the node has any
     void serve(Collection<Container> containers, boolean devices);
+
+    /// Keeps Docker's resolver from answering for these names while the agent is down. Does not
+    /// block.
+    void guard(Set<String> names);
 
     /// Why containers cannot resolve names, one sentence each.
     List<String> problems();

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ContainerNames;
 import warren.net.IpAddress;
 
 /// A DNS query with one question, and the responses to it (RFC 1035 section 4). Immutable.
@@ -94,9 +94,7 @@ public final class DnsQuery {
 
     /// Whether the text can be encoded as a domain name.
     public static boolean isName(String text) {
-        return text.length() + 2 <= MAX_NAME
-                && Stream.of(text.split("\\.", -1))
-                        .allMatch(label -> !label.isEmpty() && label.length() <= MAX_LABEL);
+        return ContainerNames.isDomainName(text);
     }
 
     /// In lower case, without the final dot. A dot inside a label becomes NUL and matches no name.

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
@@ -140,5 +141,10 @@ public final class LinuxDnsListeners implements DnsListeners {
 
         onHost.values().forEach(DnsListener::close);
         shared.poller().close();
+    }
+
+    @Override
+    public void guard(Set<String> names) {
+        containers.guard(names);
     }
 }

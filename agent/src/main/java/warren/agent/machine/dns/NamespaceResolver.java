@@ -82,13 +82,16 @@ final class NamespaceResolver implements Closeable {
 
     /// @param attachments all that share this namespace
     /// @param hostRules the rules for a namespace without Docker's resolver
-    void update(List<Container> attachments, ContainerDnsRules hostRules, long nowNanos)
+    void update(
+            List<Container> attachments,
+            ContainerDnsRules hostRules,
+            ContainerDnsRules dockerRules,
+            long nowNanos)
             throws IOException {
         expireQueries(nowNanos);
         addresses = attachments.stream().map(Container::address).toList();
         sockets = forwardingSockets(attachments, sockets.id());
-        ContainerDnsRules wanted =
-                docker == null ? hostRules.keeping(installed) : ContainerDnsRules.DOCKER;
+        ContainerDnsRules wanted = docker == null ? hostRules.keeping(installed) : dockerRules;
         if (!wanted.equals(installed) || nowNanos - verifiedNanos >= VERIFY_NANOS) {
             try (NetworkNamespace namespace = sockets.openNamespace()) {
                 wanted.install(namespace);

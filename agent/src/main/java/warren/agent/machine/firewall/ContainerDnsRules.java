@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,10 @@ import warren.net.IpAddress;
 /// @param servers the addresses whose queries are redirected
 /// @param fallback where queries to the first server go while the agent is down; null to leave them
 ///     unchanged
-public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fallback) {
+/// @param guarded the names that get no response while the agent is down, because Docker's response
+/// could lead to the wrong container
+public record ContainerDnsRules(
+        List<IpAddress> servers, @Nullable IpAddress fallback, List<String> guarded) {
     private static final Logger LOG = System.getLogger(ContainerDnsRules.class.getName());
 
     public static final int DNS_PORT = 53;
@@ -45,7 +49,7 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
     public static final IpAddress FORWARDER = IpAddress.parse("127.0.0.12");
 
     /// Only Docker's address: Docker itself sends to other servers from this namespace.
-    public static final ContainerDnsRules DOCKER = new ContainerDnsRules(List.of(RESOLVER), null);
+    public static final ContainerDnsRules DOCKER = forDocker(Set.of());
 
     private static final String TABLE = "warren_dns";
     private static final String DELETE =
@@ -86,7 +90,7 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
                 udp sport $port udp dport $down jump wr_set_down
                 udp sport $port udp dport { $up, $down } drop
             }
-            chain wr_bypassed_response {
+            chain wr_bypassed_response {$guarded
                 meta nfproto @wr_restarting @th,88,8 & 0x0f != 0 drop
                 $servfail
             }
@@ -102,6 +106,12 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
 
     public ContainerDnsRules {
         servers = List.copyOf(servers);
+        guarded = List.copyOf(guarded);
+    }
+
+    /// @param guarded in lower case
+    public static ContainerDnsRules forDocker(Set<String> guarded) {
+        return new ContainerDnsRules(List.of(RESOLVER), null, guarded.stream().sorted().toList());
     }
 
     /// For a namespace without Docker's resolver. It covers the host's servers too: nerdctl passes
@@ -109,7 +119,8 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
     public static ContainerDnsRules forHostServers(List<IpAddress> hostServers) {
         return new ContainerDnsRules(
                 Stream.concat(Stream.of(NodeNetwork.GATEWAY_IPV4), hostServers.stream()).toList(),
-                hostServers.isEmpty() ? null : hostServers.getFirst());
+                hostServers.isEmpty() ? null : hostServers.getFirst(),
+                List.of());
     }
 
     /// Also covers the servers of earlier rules: a container keeps its `resolv.conf` when a VPN or
@@ -119,7 +130,7 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
             return this;
         }
         Stream<IpAddress> all = Stream.concat(earlier.servers.stream(), servers.stream());
-        return new ContainerDnsRules(all.distinct().toList(), fallback);
+        return new ContainerDnsRules(all.distinct().toList(), fallback, guarded);
     }
 
     /// Loads the table unless it is there already, which keeps an agent restart fast.
@@ -161,6 +172,12 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
         String bypass = "$query ip daddr " + servers.getFirst() + " dnat ip to " + fallback;
         String all = servers.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
         return CHAINS.replace("$servfail", rewrite ? SERVFAIL : "")
+                .replace(
+                        "$guarded",
+                        guarded.stream()
+                                .map(ContainerDnsRules::dropResponse)
+                                .distinct()
+                                .collect(Collectors.joining()))
                 .replace("$fallback", fallback == null ? "" : bypass)
                 // The port comes first, because it spares all other packets a set lookup.
                 .replace("$query", "th dport " + DNS_PORT + " meta l4proto { tcp, udp }")
@@ -170,5 +187,20 @@ public record ContainerDnsRules(List<IpAddress> servers, @Nullable IpAddress fal
                 .replace("$port", Integer.toString(PORT))
                 .replace("$up", Integer.toString(UP_PORT))
                 .replace("$down", Integer.toString(DOWN_PORT));
+    }
+
+    /// Compares the first eight bytes of the question, which starts at bit 160 of a UDP packet: the
+    /// length of the first label, and its first letters in either case.
+    private static String dropResponse(String name) {
+        String label = name.split("[.]", 2)[0];
+        long value = (long) label.length() << 56;
+        long mask = 0xffL << 56;
+        for (int i = 0; i < Math.min(label.length(), Long.BYTES - 1); i++) {
+            char each = label.charAt(i);
+            long bits = each >= 'a' && each <= 'z' ? 0xdf : 0xff;
+            mask |= bits << (48 - 8 * i);
+            value |= (each & bits) << (48 - 8 * i);
+        }
+        return "\n@th,160,64 & 0x%016x == 0x%016x drop".formatted(mask, value);
     }
 }

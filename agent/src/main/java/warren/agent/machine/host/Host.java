@@ -2,9 +2,21 @@
 package warren.agent.machine.host;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.Attacher;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.dns.DnsHandler;
@@ -29,21 +41,6 @@ import warren.net.IpPrefix;
 import warren.net.WebSocketUrl;
 import warren.websocket.JoinStream;
 import warren.websocket.ProxySettings;
-
-import java.io.Closeable;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.BitSet;
-import java.util.List;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /// The machine that a node runs on: time, threads, the network stack and sockets. Files and DNS
 /// names do not go through it; the agent uses the JDK for them. Thread-safe. The caller closes what

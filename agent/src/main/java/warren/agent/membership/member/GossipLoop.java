@@ -2,9 +2,20 @@
 package warren.agent.membership.member;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.SavedNode;
@@ -34,20 +45,6 @@ import warren.control.text.NameList;
 import warren.net.IpAddress;
 import warren.net.WebSocketUrl;
 import warren.net.limit.TokenBucket;
-
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /// The thread `gossip`. It owns the gossip core, its socket, this node's record and the records
 /// file. Public methods may be called from any thread.

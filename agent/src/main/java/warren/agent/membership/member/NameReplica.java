@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.member;
 
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.StateFile;
 import warren.agent.machine.host.Host;
@@ -12,12 +16,6 @@ import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.store.NamesFile;
-
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 
 /// This node's copy of the cluster's container names, in gossip and on disk. The file lets a
 /// restarted agent answer before it hears a peer. Peers replace whatever is lost, so no failure

@@ -1,8 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.base.store.StateDirectory;
@@ -17,18 +27,6 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Derives the [Admissions] from the map and the grants, and keeps granted addresses from other
 /// names. Confined to the reconcile loop, except for [#inForce].

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
 import warren.agent.membership.map.NetworkMap;
@@ -11,14 +18,6 @@ import warren.control.Diagnosis;
 import warren.control.text.NameList;
 import warren.control.text.ShellText;
 import warren.net.IpAddress;
-
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /// What `status` says about access rules that do not work as written. Confined to the reconcile
 /// loop, except for [#current].

@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.Container;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.Host;
@@ -15,16 +23,6 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.net.IpAddress;
-
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /// Tells the resolver when an access rule is in force for a local container, so that a client that
 /// connects by name does not send before it is admitted. Each pair of client and target waits

@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.Ports;
@@ -15,16 +23,6 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
-
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// Which addresses this node's rules admit, and which of its own may not send to other nodes.
 /// An immutable function of the map, the grants and the clients' Compose services.

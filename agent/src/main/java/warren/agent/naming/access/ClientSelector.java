@@ -1,8 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ServiceId;
@@ -14,26 +23,13 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
 
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-
 /// The clients that an entry of an access rule means. For a container of the Compose project
 /// `shop`:
 ///
-/// | Entry | Means |
-/// |---|---|
-/// | `web` | All clients called `web`. If `shop` has a service `web`, the services `web` of other
-/// projects are left out |
-/// | `web.backend` | The same if the container's network is called `backend`, as in DNS |
-/// | `web.staging` | The service `web` of the project `staging` |
+/// - `web` means all clients called `web`. If `shop` has a service `web`, the services `web` of
+///   other projects are left out.
+/// - `web.backend` means the same if the container's network is called `backend`, as in DNS.
+/// - `web.staging` means the service `web` of the project `staging`.
 ///
 /// A name with a dot also means the clients that have exactly this name.
 ///

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.map.LiveMap;
@@ -13,16 +22,6 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /// Requests grants for the names that gossip reports, issues grants, and recalls stale ones. Sends
 /// nothing while all agree. Confined to the reconcile loop, except for [#problems].

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
-import warren.agent.membership.map.NetworkMap;
-import warren.agent.naming.names.ClientNames;
-import warren.agent.naming.names.Names;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
-
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,6 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.names.ClientNames;
+import warren.agent.naming.names.Names;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
 
 /// Which grants this node needs, and which it has to recall.
 ///

@@ -3,12 +3,6 @@ package warren.agent.naming.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.ServiceId;
-import warren.cluster.node.WireReader;
-import warren.cluster.node.WireWriter;
-
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -17,6 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ServiceId;
+import warren.cluster.node.WireReader;
+import warren.cluster.node.WireWriter;
 
 /// Everything about a shared container that leaves its node. Immutable.
 ///
@@ -57,6 +55,8 @@ public record Description(
 
     private static final Pattern TRAEFIK_SERVICE =
             Pattern.compile("(?i)traefik[.](http|tcp|udp)[.]services[.]");
+    private static final Pattern PROXY_LABEL =
+            Pattern.compile("traefik[.]|caddy|com[.]github[.]nginx-proxy[.]");
     private static final List<String> PROTOCOLS = List.of("tcp", "udp", "sctp");
 
     /// An exposed port.
@@ -124,13 +124,32 @@ public record Description(
     byte[] encodeConfiguration() {
         WireWriter out = new WireWriter();
         SortedMap<String, String> relevant = new TreeMap<>(labels);
-        if (labels.keySet().stream().anyMatch(it -> TRAEFIK_SERVICE.matcher(it).lookingAt())) {
+        if (namesTraefikService()) {
             relevant.remove(ShareLabel.COMPOSE_PROJECT);
             relevant.remove(ShareLabel.COMPOSE_SERVICE);
         } else {
             write(out, image.substring(image.lastIndexOf('/') + 1).split("[:@]", 2)[0]);
         }
         return out.put(encodeSettings(relevant)).toBytes();
+    }
+
+    /// What makes containers interchangeable for a reverse proxy, even if they share different
+    /// labels with other programs. Traefik derives a service from the container's names unless a
+    /// label names the service.
+    byte[] encodeRoutes() {
+        boolean traefikUsesNames =
+                labels.keySet().stream().anyMatch(it -> it.startsWith("traefik."))
+                        && !namesTraefikService();
+        if (!hasRoutes() || traefikUsesNames) {
+            return encodeConfiguration();
+        }
+        SortedMap<String, String> routes = new TreeMap<>(labels);
+        routes.keySet().removeIf(it -> !PROXY_LABEL.matcher(it).lookingAt());
+        return encodeSettings(routes);
+    }
+
+    private boolean namesTraefikService() {
+        return labels.keySet().stream().anyMatch(it -> TRAEFIK_SERVICE.matcher(it).lookingAt());
     }
 
     private byte[] encodeSettings(SortedMap<String, String> selected) {

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.discovery;
 
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.container.Share;
 import warren.control.text.NameHash;
-
-import java.nio.ByteBuffer;
-import java.util.Objects;
 
 /// A valid [Description] as bytes, which need far less memory than its strings. Immutable.
 public final class EncodedDescription {
@@ -20,6 +18,7 @@ public final class EncodedDescription {
     private final String id;
     private final boolean checked;
     private final boolean hasRoutes;
+    private final long routesHash;
 
     private EncodedDescription(byte[] bytes, Description description) {
         this.bytes = bytes;
@@ -28,6 +27,7 @@ public final class EncodedDescription {
         this.service = description.service();
         this.id = description.id();
         this.checked = description.checked();
+        this.routesHash = sha256(description.encodeRoutes()).getLong();
         this.hasRoutes = description.hasRoutes();
     }
 
@@ -90,5 +90,10 @@ public final class EncodedDescription {
     /// See [Description#hasRoutes].
     public boolean hasRoutes() {
         return hasRoutes;
+    }
+
+    /// See [Description#encodeRoutes].
+    public long routesHash() {
+        return routesHash;
     }
 }

@@ -49,12 +49,10 @@ record Listing(
         Set<String> omitted =
                 new HashSet<>(superseded(all, EncodedDescription::configurationHash, it -> it));
         // Containers keep working while their agent is stopped, so they yield only to a replica
-        // that defines the same routes.
-        omitted.addAll(
-                superseded(
-                        all,
-                        EncodedDescription::service,
-                        it -> it == Rank.UNMONITORED ? Rank.READY : it));
+        // with the same configuration.
+        UnaryOperator<Rank> trusting = it -> it == Rank.UNMONITORED ? Rank.READY : it;
+        omitted.addAll(superseded(all, EncodedDescription::service, trusting));
+        omitted.addAll(superseded(all, EncodedDescription::routesHash, trusting));
         Map<String, ListedContainer> listed = new LinkedHashMap<>();
         List<ListedContainer> unreachable = new ArrayList<>();
         for (Candidate each : all) {

@@ -5,15 +5,6 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toSet;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.DataSet;
-import warren.agent.machine.container.EngineContents;
-import warren.agent.machine.container.ServiceId;
-import warren.agent.naming.holder.NameClaim.Kind;
-import warren.agent.naming.holder.OwnName.Slot;
-import warren.cluster.node.NodeId;
-
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +17,16 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.naming.holder.NameClaim.Kind;
+import warren.agent.naming.holder.OwnName.Slot;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
 
 /// Decides which names this node's sets of data hold. Not thread-safe.
 ///
@@ -37,12 +37,11 @@ import java.util.stream.Stream;
 /// Two live claims arise only from that command, or if the later claim's node could not know of the
 /// earlier claim. The priority then decides:
 ///
-/// | The claim was made | Priority | Because |
-/// |---|---|---|
-/// | By the command, or with a majority of the nodes alive | The time in seconds | A majority knows
-/// the claims of all listed nodes, so an earlier claim is that of a forgotten node |
-/// | At the upgrade | 0 | |
-/// | Without a majority | The negated time | The holder was probably just out of reach |
+/// - A claim of that command has the time in seconds. So has a claim that was made with a majority
+///   of the nodes alive, because an unknown earlier claim is then probably that of a forgotten
+/// node.
+/// - A claim from the upgrade has 0.
+/// - Any other claim has the negated time, because the holder was probably just out of reach.
 ///
 /// A new claim also exceeds every claim to its name that this node knows, so wrong clocks matter
 /// only if it knows none.
@@ -159,7 +158,10 @@ final class Arbiter {
             boolean isLost;
             Set<Integer> active = networks.get(slot.set());
             if (active != null) {
-                isLost = !running.containsKey(slot) && active.contains(slot.network());
+                isLost =
+                        !running.containsKey(slot)
+                                && active.contains(slot.network())
+                                && !isOfStoppedMember(name, running, contents);
             } else if (DataSet.isDocker(slot.set())) {
                 isLost = contents.isComplete() && isGone(name, contents);
             } else {
@@ -172,6 +174,20 @@ final class Arbiter {
         }
     }
 
+    /// Whether a name belongs to a stopped container, while another container uses the same data,
+    /// as for a backup.
+    private static boolean isOfStoppedMember(
+            OwnName name, Map<Slot, Candidate> running, EngineContents contents) {
+        Slot slot = name.slot();
+        var title = new Slot(slot.set(), slot.network(), NamedAddress.ofTitle(name.container()));
+        return DataSet.isDocker(slot.set())
+                && !running.containsKey(title)
+                && (!contents.isComplete()
+                        || contents.dataSets()
+                                .getOrDefault(slot.set(), Set.of())
+                                .contains(name.container()));
+    }
+
     /// Whether a stopped set was removed, or its container was renamed.
     private static boolean isGone(OwnName name, EngineContents contents) {
         Set<String> containers = contents.dataSets().get(name.slot().set());
@@ -181,9 +197,11 @@ final class Arbiter {
                         && !containers.contains(name.container()));
     }
 
-    /// Releases all names of a set.
-    void removeSet(String set) {
-        names().stream().filter(it -> it.slot().set().equals(set)).forEach(this::release);
+    /// Releases the names that a set has on some networks.
+    void removeSet(String set, IntPredicate networks) {
+        names().stream()
+                .filter(it -> it.slot().set().equals(set) && networks.test(it.slot().network()))
+                .forEach(this::release);
     }
 
     private void release(OwnName name) {
@@ -259,38 +277,11 @@ final class Arbiter {
     }
 
     /// Gives a set a name, whoever holds that name.
-    void promote(OwnName name, ClusterClaims cluster) {
-        Slot slot = name.slot();
-        Contest others = contest(slot, cluster);
-        NameClaim held = name.isHeld() ? name.claim() : null;
-        ServiceId scope = scopeOfSuccessor(name, others);
-        Kind kind = held != null && held.kind() == Kind.ALL ? Kind.ALL : kindBeside(others, scope);
-        put(
-                name.with(
-                        claim(
-                                slot,
-                                scope,
-                                kind,
-                                above(slot, cluster, clock.instant().getEpochSecond()))));
+    void promote(Succession step, ClusterClaims cluster) {
+        Slot slot = step.name().slot();
+        long priority = above(slot, cluster, clock.instant().getEpochSecond());
+        put(step.name().with(claim(slot, step.scope(), step.kind(), priority)));
         withheldNanos.remove(slot);
-    }
-
-    /// A set that has a name only as an alias takes the place of one Compose service, so that the
-    /// same service of other projects keeps the name.
-    static ServiceId scopeOfSuccessor(OwnName name, Contest others) {
-        NameClaim claim = name.claim();
-        if (claim != null) {
-            return claim.scope();
-        }
-        if (name.service().name().equals(ServiceId.hash(name.slot().name()))) {
-            return name.service();
-        }
-        return new Contest(others.rivals(name.service()))
-                .holdersFor(name.service().project()).stream()
-                        .map(it -> it.claim().scope())
-                        .filter(it -> !it.equals(ServiceId.NONE))
-                        .findFirst()
-                        .orElse(name.service());
     }
 
     private static Kind kindBeside(Contest others, ServiceId scope) {

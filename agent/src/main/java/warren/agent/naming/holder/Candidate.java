@@ -1,15 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.ComposeProject;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.DataSet;
-import warren.agent.machine.container.ServiceId;
-import warren.agent.machine.container.Share;
-import warren.cluster.node.OverlayNetwork;
-
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +8,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.container.Share;
+import warren.cluster.node.OverlayNetwork;
 
 /// A name that the running containers of one set of data have. Immutable.
 ///

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
+import java.util.List;
 import warren.agent.machine.container.ServiceId;
 import warren.cluster.node.NodeId;
-
-import java.util.List;
 
 /// What this node knows about the other nodes' claims.
 public interface ClusterClaims {

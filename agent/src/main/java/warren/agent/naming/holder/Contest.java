@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
-import warren.agent.machine.container.ServiceId;
-import warren.cluster.node.NodeId;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import warren.agent.machine.container.ServiceId;
+import warren.cluster.node.NodeId;
 
 /// All claims to one name on one network. Every node draws the same conclusions from the same
 /// claims. Immutable.
@@ -64,7 +63,8 @@ public record Contest(List<Entry> entries) {
     /// The claims to whose containers the name leads.
     ///
     /// @param project the hash of the client's Compose project; empty if it has none
-    public List<Entry> holdersFor(String project) {
+    /// @param service that project's service with this name; [ServiceId#NONE] if it has none
+    public List<Entry> holdersFor(String project, ServiceId service) {
         List<Entry> holders = holders();
         List<Entry> own =
                 holders.stream()
@@ -73,7 +73,11 @@ public record Contest(List<Entry> entries) {
                                         !project.isEmpty()
                                                 && it.claim.scope().project().equals(project))
                         .toList();
-        return own.isEmpty() ? holders.stream().filter(it -> !isConfined(it)).toList() : own;
+        return own.isEmpty()
+                ? holders.stream()
+                        .filter(it -> !isConfined(it) && it.competesWith(service))
+                        .toList()
+                : own;
     }
 
     /// Whether the name leads to a container that publishes it. The container's node withdraws a
@@ -88,7 +92,13 @@ public record Contest(List<Entry> entries) {
             return rivals(service).stream().allMatch(it -> it.claim.isInherited());
         }
         List<Entry> onNode =
-                entries.stream().filter(it -> it.node.equals(node) && it.claim.isLive()).toList();
+                entries.stream()
+                        .filter(
+                                it ->
+                                        it.node.equals(node)
+                                                && it.claim.isLive()
+                                                && it.competesWith(service))
+                        .toList();
         List<Entry> exact = onNode.stream().filter(it -> it.claim.scope().equals(service)).toList();
         return onNode.isEmpty() || !Collections.disjoint(exact.isEmpty() ? onNode : exact, holders);
     }

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
-import warren.agent.machine.container.Container;
-import warren.agent.machine.host.Host;
-import warren.cluster.node.ClusterId;
-import warren.cluster.node.NodeAddress;
-import warren.net.IpAddress;
-
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -14,6 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.host.Host;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.NodeAddress;
+import warren.net.IpAddress;
 
 /// Ends the connections of the sets of data that have lost a name while they ran, so that their
 /// clients look the name up again. Not thread-safe.

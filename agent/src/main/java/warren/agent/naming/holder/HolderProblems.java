@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.DataSet;
 import warren.control.Diagnosis;
 import warren.control.text.NameList;
 import warren.control.text.ShellText;
-
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /// The text of the problems with names that two sets of data have. Pure.
 public final class HolderProblems {
@@ -19,9 +17,12 @@ public final class HolderProblems {
 
     private HolderProblems() {}
 
-    /// @param holder the node of the set that holds the names; null if no set does
+    /// The set that holds a name.
+    public record Holder(String node, boolean isRunning) {}
+
+    /// @param holder null if no set holds the names
     public static Diagnosis withheld(
-            String container, String node, Set<String> names, @Nullable String holder) {
+            String container, String node, Set<String> names, @Nullable Holder holder) {
         Diagnosis problem =
                 ProblemCode.NAME_WITHHELD.of(
                         "%s on %s is withheld from %s".formatted(container, node, text(names)));
@@ -33,9 +34,19 @@ public final class HolderProblems {
                             "a container that was withheld once may have outdated data, and after a boot its node first waits up to 30 s for a peer")
                     .fix("if its data is current, promote it on " + node, promote(container));
         }
+        if (!holder.isRunning) {
+            return problem.because(
+                            "a stopped container on %s holds the name, and %s keeps other data"
+                                    .formatted(holder.node, container))
+                    .fix("start that container on " + holder.node)
+                    .fix(
+                            "if %s has the current data, promote it on %s"
+                                    .formatted(container, node),
+                            promote(container));
+        }
         return problem.because(
-                        "%s keeps its own data, and a container on %s holds the name, even while it is stopped"
-                                .formatted(container, holder))
+                        "a container on %s holds the name, and %s keeps other data"
+                                .formatted(holder.node, container))
                 .fix(
                         "if %s on %s was started by mistake or has outdated data, remove it"
                                 .formatted(container, node))
@@ -64,7 +75,7 @@ public final class HolderProblems {
             String container, String node, Set<String> names, List<String> others) {
         return ProblemCode.NAME_SHARED
                 .of(
-                        "%s keeps data, but shares %s with a container on %s"
+                        "%s shares %s with other data on %s"
                                 .formatted(container, text(names), NameList.of(others, SHOWN)))
                 .because(
                         "these containers had the name before the upgrade, and each keeps it until it is recreated")
@@ -87,6 +98,26 @@ public final class HolderProblems {
                         "version 0.3.0 cannot withhold a name, so clients on that version reach both containers")
                 .fix("stop that container, or upgrade " + nodes)
                 .fix(replicas());
+    }
+
+    /// For a name that several Compose projects had at the upgrade.
+    public static Diagnosis sharedByProjects(String container, String node, Set<String> names) {
+        return ProblemCode.NAME_SHARED
+                .of("several Compose projects keep data under " + text(names))
+                .because(
+                        "each project's clients reach their own data, but other clients get no address")
+                .fix(
+                        "if the other clients should reach %s, promote it on %s"
+                                .formatted(container, node),
+                        promote(container) + " --all-clients")
+                .fix("otherwise, promote the container of the right project on its node");
+    }
+
+    static Diagnosis ambiguousProject(String container, String name) {
+        return Diagnosis.of("several Compose projects keep data under the name " + name)
+                .fix(
+                        "name the project whose data " + container + " has",
+                        promote(container) + " --project PROJECT");
     }
 
     /// @param nodes the other nodes on which the name is withheld from a container

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.ServiceId;
-import warren.control.text.NameHash;
-
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ServiceId;
+import warren.control.text.NameHash;
 
 /// A set of data's claim to a name, as other nodes see it. Immutable.
 ///

@@ -1,18 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
-import warren.agent.base.store.RuntimeBackup;
-import warren.agent.base.store.StateFile;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.DataSet;
-import warren.agent.machine.container.EngineContents;
-import warren.agent.machine.host.Host;
-import warren.agent.membership.feature.NodeCore;
-import warren.cluster.node.OverlayNetwork;
-import warren.control.RefusedException;
-import warren.control.text.NameList;
-import warren.net.IpAddress;
-
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -26,6 +14,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.base.store.StateFile;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.host.Host;
+import warren.agent.membership.feature.NodeCore;
+import warren.cluster.node.OverlayNetwork;
+import warren.control.PromoteRequest;
+import warren.control.RefusedException;
+import warren.control.text.NameList;
+import warren.net.IpAddress;
 
 /// Keeps the [Arbiter]'s decisions on disk, and tells which names of this node's containers may be
 /// published. Not thread-safe.
@@ -108,7 +109,9 @@ public final class NameHolders {
         running = Candidate.of(attached, overlay);
         for (Container container : attached) {
             if (!container.isDocker() && !container.names().data().exists()) {
-                arbiter.removeSet(DataSet.ofName(container.title()).id()); // its option is gone
+                // The option is gone, but only on this network.
+                int network = overlay.around(container.address()).number();
+                arbiter.removeSet(DataSet.ofName(container.title()).id(), it -> it == network);
             }
         }
         List<OwnName> before = arbiter.names();
@@ -129,7 +132,7 @@ public final class NameHolders {
 
     /// Notes that a container outside Docker is gone for good. Call [#update] next.
     public void removed(String container) {
-        arbiter.removeSet(DataSet.ofName(container).id());
+        arbiter.removeSet(DataSet.ofName(container).id(), _ -> true);
     }
 
     /// The claims for gossip.
@@ -181,10 +184,33 @@ public final class NameHolders {
                 .rivals(claim == null ? name.service() : claim.scope());
     }
 
-    /// The claims that lose if a set is promoted.
-    public List<Contest.Entry> displacedBy(OwnName name, ClusterClaims cluster) {
-        Contest others = arbiter.contest(name.slot(), cluster);
-        return others.rivals(Arbiter.scopeOfSuccessor(name, others));
+    /// What [#promote] would do.
+    ///
+    /// @param set the result of [#find]
+    public List<Succession> planPromotion(
+            List<OwnName> set, PromoteRequest request, ClusterClaims cluster)
+            throws RefusedException {
+        List<Succession> steps = new ArrayList<>();
+        for (OwnName name : set) {
+            OwnName.Slot slot = name.slot();
+            steps.add(
+                    Succession.of(
+                            name,
+                            arbiter.contest(slot, cluster),
+                            cluster.ofForgotten(slot.name(), slot.network()),
+                            request));
+        }
+        return steps;
+    }
+
+    /// Whether a name that a set has had since the upgrade leads nowhere for clients outside the
+    /// projects that share it.
+    public boolean isUndecidedBetweenProjects(OwnName name, ClusterClaims cluster) {
+        NameClaim claim = name.claim();
+        return claim != null
+                && claim.isInherited()
+                && claim.kind() == NameClaim.Kind.PROJECT
+                && arbiter.contest(name.slot(), cluster).holdersFor("", ServiceId.NONE).isEmpty();
     }
 
     /// The names of the set that a container's name or one of its other names identifies; empty if
@@ -220,16 +246,15 @@ public final class NameHolders {
     }
 
     /// Gives a set all its names. Call [#update] next.
-    ///
-    /// @param set the result of [#find]
-    public void promote(List<OwnName> set, ClusterClaims cluster) throws IOException {
+    public void promote(List<Succession> steps, ClusterClaims cluster) throws IOException {
         // Fails before anything changes if the disk is full, because a reboot would undo the step.
         var trial = new Arbiter(arbiter);
-        set.forEach(it -> trial.promote(it, cluster));
+        steps.forEach(it -> trial.promote(it, cluster));
         file.save(trial.names());
         arbiter = trial;
-        promoted.add(set.getFirst().slot().set());
-        formerHolders.remove(set.getFirst().slot().set());
-        LOG.log(Level.INFO, "container promoted name={0}", set.getFirst().container());
+        OwnName first = steps.getFirst().name();
+        promoted.add(first.slot().set());
+        formerHolders.remove(first.slot().set());
+        LOG.log(Level.INFO, "container promoted name={0}", first.container());
     }
 }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.ServiceId;
-
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ServiceId;
 
 /// A name of one of this node's sets of data, and what has been decided about it. Immutable.
 ///

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.holder;
 
+import java.util.List;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
-
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.StateDirectory;
 import warren.agent.base.store.StateFile;
 import warren.agent.machine.container.ServiceId;
 import warren.cluster.node.NodeId;
-
-import java.util.List;
-import java.util.stream.Collectors;
 
 /// `name-claims`: what has been decided about the names of this node's sets of data.
 final class OwnNamesFile {

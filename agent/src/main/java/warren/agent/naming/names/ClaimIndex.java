@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import warren.agent.naming.holder.Contest;
-import warren.agent.naming.holder.NameClaim;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import warren.agent.naming.holder.Contest;
+import warren.agent.naming.holder.NameClaim;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
 
 /// The claims that the listed nodes publish, by name. Not thread-safe.
 final class ClaimIndex {

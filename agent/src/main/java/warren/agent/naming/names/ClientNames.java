@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.device.Device;
 import warren.agent.membership.map.LocalState;
 import warren.cluster.node.NamedAddress;
-
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 
 /// The names by which access rules admit containers and devices, in the form that gossip carries.
 public final class ClientNames {

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.device.Device;
@@ -14,15 +22,6 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.ClusterContainer;
 import warren.net.IpAddress;
-
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Lists the cluster's containers from the names that gossip has delivered, without asking any
 /// node.

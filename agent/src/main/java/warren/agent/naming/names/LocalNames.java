@@ -1,15 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.Container;
-import warren.agent.machine.device.Device;
-import warren.agent.machine.kernel.NodeNetwork;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.OverlayNetwork;
-import warren.net.IpAddress;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -22,6 +13,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.device.Device;
+import warren.agent.machine.kernel.NodeNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.OverlayNetwork;
+import warren.net.IpAddress;
 
 /// This node's containers and devices, and the names that it publishes for them. Immutable.
 ///
@@ -65,6 +63,9 @@ record LocalNames(
                         encode(container, nextMarkers.withheldFrom(container.address()));
                 named.put(container.address(), own);
                 names.addAll(own);
+                if (nextMarkers.ipv4Only().contains(container.address())) {
+                    names.add(new NamedAddress(NameEncoding.IPV4_ONLY, container.address()));
+                }
                 if (self != null && own.size() == 1 && own.getFirst().name().equals(self.name())) {
                     names.add(new NamedAddress(NameEncoding.NOT_THE_NODE, container.address()));
                 }

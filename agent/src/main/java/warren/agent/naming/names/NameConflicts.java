@@ -1,22 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.ServiceId;
-import warren.agent.membership.map.NetworkMap;
-import warren.agent.naming.holder.ClusterClaims;
-import warren.agent.naming.holder.Contest;
-import warren.agent.naming.holder.HolderProblems;
-import warren.agent.naming.holder.NameClaim;
-import warren.agent.naming.holder.NameHolders;
-import warren.agent.naming.holder.OwnName;
-import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
-import warren.control.Diagnosis;
-import warren.control.Promotion;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +10,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.holder.ClusterClaims;
+import warren.agent.naming.holder.Contest;
+import warren.agent.naming.holder.HolderProblems;
+import warren.agent.naming.holder.NameClaim;
+import warren.agent.naming.holder.NameHolders;
+import warren.agent.naming.holder.OwnName;
+import warren.agent.naming.holder.Succession;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.control.Diagnosis;
+import warren.control.Promotion;
 
 /// Finds the names that two sets of data have, and says which set holds them.
 record NameConflicts(NameTable table, NetworkMap map) {
@@ -34,6 +33,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
     List<Diagnosis> of(NameHolders holders, ClusterClaims claims) {
         Map<Withheld, Set<String>> withheld = new LinkedHashMap<>();
         Map<Shared, Set<String>> shared = new LinkedHashMap<>();
+        Map<String, Set<String>> undecided = new LinkedHashMap<>();
         for (OwnName own : holders.names()) {
             String name = own.slot().name();
             int network = own.slot().network();
@@ -45,7 +45,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
                             new Withheld(
                                     own.container(),
                                     map.own().name(),
-                                    holderNode(
+                                    holder(
                                             holders.rivals(own, claims),
                                             name,
                                             network,
@@ -58,9 +58,16 @@ record NameConflicts(NameTable table, NetworkMap map) {
                 if (!isLocal(other) && !claim.scope().isNamesakeOf(other.service())) {
                     add(
                             withheld,
-                            new Withheld(title(other), nodeOf(other), map.own().name()),
+                            new Withheld(
+                                    title(other),
+                                    nodeOf(other),
+                                    new HolderProblems.Holder(
+                                            map.own().name(), holders.isRunning(own))),
                             name);
                 }
+            }
+            if (holders.isUndecidedBetweenProjects(own, claims)) {
+                add(undecided, own.container(), name);
             }
             List<String> older =
                     claims.olderNodes(name, network, claim.scope()).stream()
@@ -86,6 +93,9 @@ record NameConflicts(NameTable table, NetworkMap map) {
         }
         List<Diagnosis> all = new ArrayList<>();
         withheld.forEach((it, names) -> all.add(it.describe(names)));
+        undecided.forEach(
+                (it, names) ->
+                        all.add(HolderProblems.sharedByProjects(it, map.own().name(), names)));
         shared.forEach(
                 (it, names) ->
                         all.add(
@@ -97,8 +107,8 @@ record NameConflicts(NameTable table, NetworkMap map) {
         return all;
     }
 
-    /// @param holder the node of the set that holds the name; null if no set does
-    private record Withheld(String container, String node, @Nullable String holder) {
+    /// @param holder null if no set holds the name
+    private record Withheld(String container, String node, HolderProblems.@Nullable Holder holder) {
         Diagnosis describe(Set<String> names) {
             return HolderProblems.withheld(container, node, names, holder);
         }
@@ -121,7 +131,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
                             return new Withheld(
                                     title(it),
                                     nodeOf(it),
-                                    holderNode(holders, name, network, it.service()));
+                                    holder(holders, name, network, it.service()));
                         })
                 .distinct()
                 .map(it -> it.describe(Set.of(name)))
@@ -129,23 +139,31 @@ record NameConflicts(NameTable table, NetworkMap map) {
     }
 
     /// What `warren promote` is about to change.
-    Promotion promotion(List<OwnName> set, NameHolders holders, ClusterClaims claims) {
+    Promotion promotion(List<Succession> steps, boolean running) {
         Set<String> names = new TreeSet<>();
         Set<String> former = new TreeSet<>();
         Set<String> older = new TreeSet<>();
-        for (OwnName own : set) {
-            names.add(own.slot().name());
-            holders.displacedBy(own, claims).forEach(it -> former.add(name(it.node())));
-            claims.olderNodes(own.slot().name(), own.slot().network(), own.service())
+        for (Succession step : steps) {
+            OwnName.Slot slot = step.name().slot();
+            names.add(slot.name());
+            step.displaced().forEach(it -> former.add(name(it.node())));
+            table.olderNodes(slot.name(), slot.network(), step.scope())
                     .forEach(it -> older.add(name(it)));
         }
-        boolean changed = !former.isEmpty() || set.stream().anyMatch(OwnName::isWithheld);
+        List<String> projectOnly =
+                steps.stream()
+                        .filter(it -> it.kind() == NameClaim.Kind.PROJECT)
+                        .map(it -> it.name().slot().name())
+                        .distinct()
+                        .toList();
         return new Promotion(
-                set.getFirst().container(),
+                steps.getFirst().name().container(),
+                running,
                 List.copyOf(names),
+                projectOnly,
                 List.copyOf(former),
                 List.copyOf(older),
-                changed);
+                steps.stream().anyMatch(Succession::isChange));
     }
 
     Diagnosis nothingToPromote(String wanted) {
@@ -157,13 +175,13 @@ record NameConflicts(NameTable table, NetworkMap map) {
         return HolderProblems.nothingToPromote(wanted, nodes);
     }
 
-    private @Nullable String holderNode(
+    private HolderProblems.@Nullable Holder holder(
             List<Contest.Entry> holders, String name, int network, ServiceId service) {
         return Stream.concat(
                         holders.stream().map(Contest.Entry::node),
                         table.olderNodes(name, network, service).stream())
                 .findFirst()
-                .map(this::name)
+                .map(it -> new HolderProblems.Holder(name(it), table.isPublishedBy(it, name)))
                 .orElse(null);
     }
 

@@ -1,16 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.ContainerNames;
-import warren.agent.machine.container.Readiness;
-import warren.cluster.node.NamedAddress;
-import warren.control.text.NameHash;
-import warren.net.IpAddress;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.Readiness;
+import warren.cluster.node.NamedAddress;
+import warren.control.text.NameHash;
+import warren.net.IpAddress;
 
 /// How a container's names are published.
 ///
@@ -51,6 +49,9 @@ final class NameEncoding {
 
     /// The container has an access rule.
     static final String PROTECTED = "rule" + RESERVED;
+    /// The container has disabled IPv6.
+    static final String IPV4_ONLY = "ipv4" + RESERVED;
+
     /// Marks a container whose only name is that of its node.
     static final String NOT_THE_NODE = "container" + RESERVED;
 

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.host.Host;
@@ -13,18 +20,15 @@ import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.member.NameReplica;
 import warren.agent.naming.holder.NameHolders;
 import warren.agent.naming.holder.OwnName;
+import warren.agent.naming.holder.Succession;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.Diagnosis;
+import warren.control.PromoteRequest;
 import warren.control.Promotion;
+import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /// Decides which names this node publishes, and keeps the table of all nodes' names. Thread-safe.
 public final class NamePublisher implements Feature {
@@ -41,6 +45,7 @@ public final class NamePublisher implements Feature {
     private final ReservedServices services;
     private final NameHolders holders;
     private EngineContents contents = EngineContents.UNKNOWN;
+    private Set<IpAddress> ipv4Only = Set.of();
     private boolean hasPublished;
 
     /// The [NameTable#version] that the holders have last seen.
@@ -57,7 +62,7 @@ public final class NamePublisher implements Feature {
 
     @Override
     public void register(Registry registry) {
-        registry.addRoute(Routes.PROMOTE, request -> promote(request.name()));
+        registry.addRoute(Routes.PROMOTE, this::promote);
         registry.addFindings(Check.CONTAINERS, () -> conflicts);
     }
 
@@ -84,7 +89,31 @@ public final class NamePublisher implements Feature {
         return hasData;
     }
 
-    /// Publishes the names of the map's containers. Waits for neither the kernel nor a loop.
+    /// Enters the containers that the previous agent has left into the table, because the first
+    /// ruleset depends on them. Publishes nothing, and decides nothing about their claims.
+    public synchronized void restore() {
+        NetworkMap now = map.get();
+        List<Container> containers = connected(now);
+        Map<IpAddress, Set<String>> undecided =
+                containers.stream()
+                        .filter(it -> it.names().data().exists())
+                        .collect(
+                                Collectors.toMap(
+                                        Container::address,
+                                        it -> Set.copyOf(it.names().dnsNames())));
+        var markers =
+                new OwnMarkers(List.of(), List.copyOf(services.markers()), undecided, Set.of());
+        local =
+                local.next(
+                        now.cluster().network(),
+                        containers,
+                        List.of(),
+                        null,
+                        markers,
+                        host.nanoTime());
+    }
+
+    /// Publishes the names of the map's containers. Waits for no loop, but may write a file.
     public synchronized void publish() {
         NetworkMap now = map.get();
         List<Container> containers = connected(now);
@@ -109,7 +138,7 @@ public final class NamePublisher implements Feature {
         List<String> others =
                 Stream.concat(holders.markers(false).stream(), services.markers().stream())
                         .toList();
-        return new OwnMarkers(holders.markers(true), others, holders.withheld());
+        return new OwnMarkers(holders.markers(true), others, holders.withheld(), ipv4Only);
     }
 
     private boolean hasCaughtUp() {
@@ -165,6 +194,15 @@ public final class NamePublisher implements Feature {
         return changed;
     }
 
+    /// @param addresses those of the containers that have no IPv6 address
+    public synchronized void setIpv4Only(Set<IpAddress> addresses) {
+        boolean changed = !addresses.equals(ipv4Only);
+        ipv4Only = addresses;
+        if (changed && hasPublished) {
+            publish();
+        }
+    }
+
     /// Releases the names of a container outside Docker, which is detached for good.
     public synchronized void removed(String container) {
         if (hasData) {
@@ -173,7 +211,8 @@ public final class NamePublisher implements Feature {
         }
     }
 
-    private synchronized Promotion promote(String wanted) throws IOException {
+    private synchronized Promotion promote(PromoteRequest request) throws IOException {
+        String wanted = request.name();
         publish();
         List<OwnName> set = holders.find(wanted);
         KnownClaims claims = claims();
@@ -181,8 +220,15 @@ public final class NamePublisher implements Feature {
         if (set.isEmpty()) {
             throw report.nothingToPromote(wanted).refusal();
         }
-        Promotion result = report.promotion(set, holders, claims);
-        holders.promote(set, claims);
+        String project = request.project();
+        if (project != null && !claims.table().hasProject(NamedAddress.ofTitle(project))) {
+            throw RefusedException.of(
+                    "no node has a container of the Compose project " + project,
+                    "see `docker compose ls --all`");
+        }
+        List<Succession> steps = holders.planPromotion(set, request, claims);
+        Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));
+        holders.promote(steps, claims);
         publish();
         return result;
     }

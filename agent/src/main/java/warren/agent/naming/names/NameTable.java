@@ -1,20 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.Readiness;
-import warren.agent.machine.container.ServiceId;
-import warren.agent.membership.map.NetworkMap;
-import warren.agent.naming.holder.Contest;
-import warren.agent.naming.holder.NameClaim;
-import warren.cluster.node.Capability;
-import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.Member;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeId;
-import warren.net.IpAddress;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,6 +13,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.holder.Contest;
+import warren.agent.naming.holder.NameClaim;
+import warren.cluster.node.Capability;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.net.IpAddress;
 
 /// The names of all containers and nodes in the cluster, indexed so that a query visits only the
 /// nodes that publish its name. Thread-safe.
@@ -178,11 +176,12 @@ final class NameTable {
             return List.of();
         }
         String project = client.names().project().name();
-        entries = ofHolders(entries, name, project);
-        if (!hasService(project, name)) {
+        ServiceId own =
+                hasService(project, name) ? ServiceId.hashed(project, name) : ServiceId.NONE;
+        entries = ofHolders(entries, name, project, own);
+        if (own.equals(ServiceId.NONE)) {
             return toReplicas(entries, name, client.matches(), withNodes);
         }
-        ServiceId own = ServiceId.hashed(project, name);
         return toReplicas(
                 entries.stream().filter(it -> !own.isNamesakeOf(it.service())).toList(),
                 name,
@@ -192,7 +191,7 @@ final class NameTable {
 
     /// Leaves out the containers whose claim to the name has lost, or holds only for another
     /// project.
-    private List<Entry> ofHolders(List<Entry> entries, String name, String project) {
+    private List<Entry> ofHolders(List<Entry> entries, String name, String project, ServiceId own) {
         Map<Integer, Contest> contests = claims.contests(name);
         if (contests.isEmpty()) {
             return entries;
@@ -201,7 +200,8 @@ final class NameTable {
         contests.forEach(
                 (network, contest) -> {
                     List<Contest.Entry> holders =
-                            contest.holdersFor(project.isEmpty() ? "" : ServiceId.hash(project));
+                            contest.holdersFor(
+                                    project.isEmpty() ? "" : ServiceId.hash(project), own);
                     kept.removeIf(
                             it ->
                                     networkOf(it) == network
@@ -325,6 +325,11 @@ final class NameTable {
         return entries(NameEncoding.PROTECTED).stream().anyMatch(it -> it.address.equals(address));
     }
 
+    synchronized boolean hasIpv6(IpAddress address) {
+        return !index.containsKey(NameEncoding.IPV4_ONLY)
+                || !at(address).names().contains(NameEncoding.IPV4_ONLY);
+    }
+
     synchronized boolean hasNamesUnder(String name, Predicate<ContainerNetwork> networks) {
         return entries("." + name).stream().anyMatch(it -> counts(it, networks));
     }
@@ -372,6 +377,18 @@ final class NameTable {
                                         it ->
                                                 wanted.equals(it.service())
                                                         && counts(it, _ -> true)));
+    }
+
+    /// Whether any node has a container of this Compose project. Visits all names.
+    synchronized boolean hasProject(String project) {
+        String prefix = ServiceId.hash(project) + "-";
+        return index.keySet().stream()
+                .anyMatch(it -> it.startsWith(prefix) && ServiceMarker.isReservation(it));
+    }
+
+    /// Whether a running container on a node has the name.
+    synchronized boolean isPublishedBy(NodeId node, String name) {
+        return entries(NameEncoding.key(name)).stream().anyMatch(it -> it.node.id.equals(node));
     }
 
     /// What the owner of this address publishes for it.

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.List;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
-
-import java.util.List;
 
 /// Looks up names as one DNS client would, for diagnostics. Thread-safe.
 public record NameView(NameTable table, Scope scope) {
@@ -43,6 +42,13 @@ public record NameView(NameTable table, Scope scope) {
                         Selection.EVERY)
                 .stream()
                 .filter(it -> !seen.contains(it))
+                .toList();
+    }
+
+    /// The running containers from which the name is withheld.
+    public List<IpAddress> withheldFrom(String name) {
+        return table.withheld(NamedAddress.ofTitle(name), scope::includes).stream()
+                .map(PublishedContainer::address)
                 .toList();
     }
 

@@ -1,8 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.config.Settings;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.machine.container.Container;
@@ -35,19 +44,8 @@ import warren.control.Routes;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.stream.Stream;
-
 /// Service discovery: resolves names for this node's containers.
-/// [#serve] runs on the reconcile loop; the other methods are thread-safe.
+/// [#serve] and [#poll] run on the reconcile loop; the other methods are thread-safe.
 public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     private static final Metric DNS_QUERIES_TOTAL =
             Metric.of(
@@ -73,6 +71,8 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     private final StableAddresses stable;
 
     private final NamePublisher publisher;
+    private final Host host;
+    private final GuardedNames guarded = new GuardedNames();
 
     private final BiFunction<Container, IpAddress, CompletableFuture<?>> admission;
 
@@ -83,7 +83,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
             BiFunction<Container, IpAddress, CompletableFuture<?>> admission)
             throws IOException {
         this.admission = admission;
-        Host host = core.host();
+        this.host = core.host();
         this.publisher = publisher;
         this.map = core.map();
 
@@ -144,7 +144,24 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         publisher.publish();
         stable.resume();
         LocalState now = map.get().local();
+        guardNames();
         listeners.serve(now.containers(), !now.devices().isEmpty());
+    }
+
+    /// Reacts to other nodes' names and to the passing of time. Call it on the reconcile loop, at
+    /// least every second.
+    public void poll() {
+        publisher.poll();
+        guardNames();
+    }
+
+    private void guardNames() {
+        listeners.guard(
+                guarded.find(
+                        publisher.local().containers().values(),
+                        publisher::table,
+                        map.get().cluster().network(),
+                        host.nanoTime()));
     }
 
     private final class LiveDirectory implements Resolver.Directory {
@@ -233,6 +250,11 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     /// Whether the container with this address has a short ID as one of its names.
     public boolean hasShortId(IpAddress address) {
         return directory.table().hasShortId(address);
+    }
+
+    /// False if the container with this IPv4 address has disabled IPv6.
+    public boolean hasIpv6(IpAddress address) {
+        return directory.table().hasIpv6(address);
     }
 
     public @Nullable String nameOf(IpAddress address) {

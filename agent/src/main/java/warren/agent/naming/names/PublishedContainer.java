@@ -5,20 +5,18 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.Readiness;
-import warren.agent.machine.container.ServiceId;
-import warren.agent.machine.container.Share;
-import warren.cluster.node.NamedAddress;
-import warren.net.IpAddress;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.container.Share;
+import warren.cluster.node.NamedAddress;
+import warren.net.IpAddress;
 
 /// What a node publishes for one address, decoded from the names that [NameEncoding] gives it. The
 /// names can arrive separately, so any of them may be missing. Immutable.

@@ -3,14 +3,13 @@ package warren.agent.naming.names;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.util.Set;
+import java.util.TreeSet;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.StateDirectory;
 import warren.agent.base.store.StateFile;
 import warren.agent.machine.container.EngineContents;
 import warren.cluster.node.NamedAddress;
-
-import java.util.Set;
-import java.util.TreeSet;
 
 /// `compose-services`: the names by which this node says which Compose services it has containers
 /// of. They are stored because Docker may start long after the agent. Not thread-safe.

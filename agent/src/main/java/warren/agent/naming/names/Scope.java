@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.device.Device;
@@ -11,12 +15,6 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
-
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// What one DNS client can see. Immutable.
 ///

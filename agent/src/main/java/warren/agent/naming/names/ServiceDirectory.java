@@ -2,7 +2,6 @@
 package warren.agent.naming.names;
 
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.ServiceId;
 import warren.cluster.node.NamedAddress;
 

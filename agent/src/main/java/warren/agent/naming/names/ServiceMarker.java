@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import org.jspecify.annotations.Nullable;
-
-import warren.agent.machine.container.ComposeProject;
-import warren.agent.machine.container.ServiceId;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ServiceId;
 
 /// Tells other nodes the Compose project and service of a container.
 ///

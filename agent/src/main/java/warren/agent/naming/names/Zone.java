@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.config.Settings.Ipv6Answers;
 import warren.agent.machine.dns.DnsHeader;
 import warren.agent.machine.dns.DnsQuery;
@@ -11,13 +16,6 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeAddress;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
-
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.random.RandomGenerator;
 
 /// Builds the responses for the names and addresses of the overlay network. Thread-safe.
 final class Zone {
@@ -71,7 +69,7 @@ final class Zone {
             DnsQuery query, String local, NameTable table, Scope scope) {
         List<IpAddress> found = scope.find(table, local, true, Selection.BEST_AND_PEERS);
         if (!found.isEmpty()) {
-            return respond(query, found, ipv6 != Ipv6Answers.OFF && scope.hasIpv6());
+            return respond(query, table, found, ipv6 != Ipv6Answers.OFF && scope.hasIpv6());
         }
         Selector selector = Selector.of(local, Selection.BEST_AND_PEERS);
         List<IpAddress> selected = selector == null ? List.of() : selector.find(table, scope);
@@ -82,7 +80,9 @@ final class Zone {
                         || (selector != null
                                 && (selector.name.isEmpty()
                                         || table.hasNamesUnder(selector.name, scope::includes)));
-        return exists ? respond(query, selected, ipv6 == Ipv6Answers.ON && scope.hasIpv6()) : null;
+        return exists
+                ? respond(query, table, selected, ipv6 == Ipv6Answers.ON && scope.hasIpv6())
+                : null;
     }
 
     /// The parts of `web.all`, `web.nearest` or `web.vip`.
@@ -141,16 +141,18 @@ final class Zone {
         List<IpAddress> found = scope.find(table, name, !dotted, Selection.BEST_AND_PEERS);
         return found.isEmpty()
                 ? null
-                : respond(query, found, ipv6 == Ipv6Answers.ON && scope.hasIpv6());
+                : respond(query, table, found, ipv6 == Ipv6Answers.ON && scope.hasIpv6());
     }
 
     /// Other types get an empty response: after NXDOMAIN for AAAA, musl ignores the A records too.
-    private byte[] respond(DnsQuery query, List<IpAddress> found, boolean withIpv6) {
+    private byte[] respond(
+            DnsQuery query, NameTable table, List<IpAddress> found, boolean withIpv6) {
         if (query.type() != DnsQuery.A && !(query.type() == DnsQuery.AAAA && withIpv6)) {
             return query.respond(DnsHeader.NOERROR);
         }
         List<IpAddress> addresses = new ArrayList<>(found);
         if (query.type() == DnsQuery.AAAA) {
+            addresses.removeIf(it -> !table.hasIpv6(it));
             addresses.replaceAll(this::toIpv6);
         }
         Collections.shuffle(addresses, random);

@@ -38,6 +38,7 @@ import warren.agent.membership.peer.RelaySamples;
 import warren.agent.membership.websocket.WebSocketProblemSamples;
 import warren.agent.naming.access.AccessSamples;
 import warren.agent.naming.discovery.DiscoverySamples;
+import warren.agent.naming.holder.HolderSamples;
 import warren.agent.naming.names.DnsCheckSamples;
 import warren.agent.naming.stable.StableSamples;
 import warren.agent.node.DaemonSamples;
@@ -69,6 +70,7 @@ class ProblemTextTest {
                             DoctorSamples.all(),
                             FirewallSamples.all(),
                             GossipSamples.all(),
+                            HolderSamples.all(),
                             InvitationSamples.all(),
                             JoinSamples.all(),
                             DaemonSamples.all(),

@@ -5,21 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.container.ServiceId;
-
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 class DockerInventoryTest {
     private static final String A = DockerPlugin.key("a");
@@ -116,10 +114,15 @@ class DockerInventoryTest {
         docker.answers.put(
                 "/containers/" + id + "/json",
                 """
-                {"Name":"/%1$s","State":{"Running":true},
+                {"Name":"/%1$s","State":{"Running":true},"HostConfig":{"AutoRemove":true,"VolumesFrom":[%5$s]},
                  "NetworkSettings":{"Networks":{"warren":{"EndpointID":"%1$s","Aliases":["%2$s","%4$s"]}}},
                  "Config":{"Labels":{"com.docker.compose.project":"one","com.docker.compose.service":"%2$s"%3$s}}}"""
-                        .formatted(id, service, labels, alias));
+                        .formatted(
+                                id,
+                                service,
+                                labels,
+                                alias,
+                                alias.equals("borrower") ? "\"x\"" : ""));
     }
 
     @ParameterizedTest
@@ -131,6 +134,7 @@ class DockerInventoryTest {
         ,"com.docker.compose.oneoff":"True"    | one-web-0 | READY    | web | false
         ,"com.docker.compose.hook":"pre_start" | other     | STARTING | web | false
         ''                                     | one-web-0 | STARTING | web | false
+        ''                                     | borrower  | STARTING | web | false
         ''                                     | other     | READY    | ''  | false
         """)
     void aHookIsNeverReadyAndOnlyAReplicaReservesItsService(

@@ -111,7 +111,7 @@ class DockerRecoveryTest extends PluginTest {
         String list =
                 """
                 [{"Id":"5a","Names":["/web"],"Command":"%1$s","Labels":{"a":"%1$s","Id":"no"},
-                  "State":"running","NetworkSettings":{"Networks":{"Labels":{"EndpointID":"43","MacAddress":"%1$s"}}}},
+                  "State":"running","NetworkSettings":{"Networks":{"Labels":{"EndpointID":"43","Gateway":"%1$s"}}}},
                  {"Id":"5b","Names":[],"Labels":{}}]"""
                         .formatted(label);
         assertEquals(

@@ -29,6 +29,9 @@ public final class DockerSamples {
                 new ArrayList<>(
                         List.of(
                                 DockerProblems.stopped(),
+                                DockerProblems.stranded("db, web", null),
+                                DockerProblems.stranded(
+                                        "db", "db: this cluster has no network back"),
                                 DockerProblems.unreachable(
                                         new IOException(
                                                 "cannot connect to Docker at /run/dokcer.sock")),

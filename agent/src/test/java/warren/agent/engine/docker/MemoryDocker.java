@@ -2,20 +2,6 @@
 package warren.agent.engine.docker;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-
-import org.jspecify.annotations.Nullable;
-
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
-
-import warren.agent.base.store.RuntimeBackup;
-import warren.agent.base.store.StateDirectory;
-import warren.agent.naming.discovery.OwnDescriptions;
-import warren.agent.reconcile.Attachments;
-import warren.control.Diagnosis;
-import warren.net.IpAddress;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,9 +9,20 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import warren.agent.base.store.RuntimeBackup;
+import warren.agent.base.store.StateDirectory;
+import warren.agent.naming.discovery.OwnDescriptions;
+import warren.agent.reconcile.Attachments;
+import warren.control.Diagnosis;
+import warren.net.IpAddress;
 
 /// A Docker daemon in memory with the network `warren`, and the agent's [DockerWatch] for that
 /// daemon. Commands call the driver at once, but the watch learns of them only during [#pass].
@@ -41,6 +38,7 @@ public final class MemoryDocker implements AutoCloseable {
         String networkMode = "warren";
         List<String> aliases = List.of();
         @Nullable String volume;
+        @Nullable String name;
         boolean running;
 
         /// Null while it is disconnected.
@@ -189,6 +187,12 @@ public final class MemoryDocker implements AutoCloseable {
         leave(name);
     }
 
+    /// The old name stays the ID.
+    public void rename(String id, String name) {
+        containers.get(id).name = name;
+        events.add(new DockerEvent("rename", id, "", ""));
+    }
+
     public void remove(String name) {
         stop(name);
         containers.remove(name);
@@ -300,7 +304,9 @@ public final class MemoryDocker implements AutoCloseable {
     }
 
     private static String inspection(String name, Instance container) {
-        ObjectNode tree = withNetwork(name, container).put("Name", "/" + name);
+        ObjectNode tree =
+                withNetwork(name, container)
+                        .put("Name", "/" + Objects.requireNonNullElse(container.name, name));
         tree.putObject("State").put("Running", container.running);
         tree.putObject("HostConfig").put("NetworkMode", container.networkMode);
         tree.putObject("Config").set("Labels", JSON.valueToTree(container.labels));

@@ -1,24 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
-import warren.agent.base.problem.ProblemCode;
-import warren.agent.machine.container.Availability;
-import warren.agent.machine.container.Readiness;
-import warren.agent.machine.container.ServiceId;
-import warren.agent.machine.container.Share;
-import warren.agent.naming.discovery.Description;
-import warren.agent.naming.discovery.EncodedDescription;
-import warren.control.Diagnosis;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +13,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.container.Share;
+import warren.agent.naming.discovery.Description;
+import warren.agent.naming.discovery.EncodedDescription;
+import warren.control.Diagnosis;
 
 /// From Docker's responses and events to readiness, descriptions and problems.
 class SharedInventoryTest {

@@ -146,6 +146,14 @@ public final class FakeAttacher implements Attacher {
         return faults.get(container.name());
     }
 
+    /// The addresses of the containers that have disabled IPv6.
+    public final Set<IpAddress> ipv4Only = new HashSet<>();
+
+    @Override
+    public boolean lacksIpv6(Container container, IpAddress ipv6) {
+        return ipv4Only.contains(container.address());
+    }
+
     @Override
     public void resize(Container container, int mtu) {}
 

@@ -238,13 +238,18 @@ class ContainerResolversTest {
         var resolver =
                 new NamespaceResolver(
                         shared, MemoryDns::noUpstream, namespace.id(), List.of(container));
-        resolver.update(List.of(container), ContainerDnsRules.DOCKER, System.nanoTime());
+        resolver.update(
+                List.of(container),
+                ContainerDnsRules.DOCKER,
+                ContainerDnsRules.DOCKER,
+                System.nanoTime());
         return resolver;
     }
 
     private void updateLater(NamespaceResolver resolver) throws IOException {
         resolver.update(
                 List.of(container),
+                ContainerDnsRules.DOCKER,
                 ContainerDnsRules.DOCKER,
                 System.nanoTime() + NamespaceResolver.VERIFY_NANOS);
     }

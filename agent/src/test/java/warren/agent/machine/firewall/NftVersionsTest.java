@@ -63,6 +63,7 @@ class NftVersionsTest {
             for (ContainerDnsRules rules :
                     List.of(
                             ContainerDnsRules.DOCKER,
+                            ContainerDnsRules.forDocker(Set.of("db", "shop-database-1", "s3.test")),
                             ContainerDnsRules.forHostServers(
                                     List.of(IpAddress.parse("192.0.2.53"))))) {
                 assertDoesNotThrow(() -> nft.loadIn(container, rules.script(true)));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -27,6 +28,11 @@ public record MemoryDns(
     public void serve(Collection<Container> containers, boolean devices) {
         served.clear();
         served.addAll(containers);
+    }
+
+    @Override
+    public void guard(Set<String> names) {
+        namespaces.guardedNames = names;
     }
 
     @Override

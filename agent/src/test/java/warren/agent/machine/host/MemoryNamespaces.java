@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.host;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.NftRuleset;
@@ -10,12 +15,6 @@ import warren.agent.machine.kernel.SocketTable;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
-
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /// The network namespaces of a [MemoryHost]: their listening sockets, and what the loaded rulesets
 /// let pass between them.
@@ -34,6 +33,9 @@ public final class MemoryNamespaces {
 
     /// The container of each request to reset accepted connections.
     public final List<IpAddress> resets = new ArrayList<>();
+
+    /// The names for which Docker's resolver may not answer while the agent is down.
+    public Set<String> guardedNames = Set.of();
 
     /// Whether the DNS queries of containers fail.
     public boolean dnsBlocked;

@@ -3,8 +3,11 @@ package warren.agent.naming.names;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
-
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.Container;
@@ -13,11 +16,6 @@ import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
-
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 final class LocalNamesTest {
     @Test

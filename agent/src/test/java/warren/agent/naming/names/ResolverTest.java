@@ -5,11 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import warren.agent.base.config.Settings.Ipv6Answers;
 import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.TestNodes;
@@ -33,23 +48,6 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
-
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// From containers to responses, on node `self` (10.100.0.x) with one peer (10.100.1.x).
 class ResolverTest implements Resolver.Directory {
@@ -154,7 +152,7 @@ class ResolverTest implements Resolver.Directory {
                         there,
                         List.of(),
                         new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
-                        new OwnMarkers(List.of(), reserved, Map.of()),
+                        new OwnMarkers(List.of(), reserved, Map.of(), Set.of()),
                         0);
         NetworkMap map = TestMaps.of(self, member);
         NameTable table = new NameTable(map);

@@ -52,8 +52,7 @@ final class ComposeProjectsTest {
 
     @Test
     void aServiceNameStaysWithinItsComposeProject() {
-        String service =
-                "{image: busybox, command: sleep 1d, init: true, networks: [default, warren]}";
+        String service = "{image: busybox, command: sleep 1d, init: true, networks: [warren]}";
         for (Docker host : List.of(a, b)) {
             host.machine()
                     .write(

@@ -197,6 +197,7 @@ final class ReplicatedServicesTest {
         String member =
                 """
                 docker run --detach --name etcd%1$d --network front --network-alias etcd \\
+                    --volume /tmp --label warren.replica=true \\
                     --health-cmd 'wget -qO- 127.0.0.1:2379/health | grep true' --health-interval 2s \\
                     --health-start-period 1h --restart on-failure etcd sh -c '
                     until nslookup -type=a etcd | grep -qwF "$(hostname -i | grep -o "10[.]100[.0-9]*")"; do sleep 1; done
@@ -213,7 +214,10 @@ final class ReplicatedServicesTest {
         DiscoveryChecks.awaitReadiness(stack.cluster.a, "etcd2", "ready");
         stack.hosts()
                 .forEach(
-                        it -> run(it, "docker rm --force $(docker ps --quiet --filter name=etcd)"));
+                        it ->
+                                run(
+                                        it,
+                                        "docker rm --force --volumes $(docker ps --quiet --filter name=etcd)"));
     }
 
     /// Half of the updates start the new replica first, and half let Compose recreate the old one.

@@ -38,7 +38,8 @@ final class ShopStack implements AutoCloseable {
         c.warren("docker", "enable").orFail();
         for (Docker host : hosts()) {
             host.machine().prependToPath(Path.of(Dist.launcher()).getParent().toString());
-            StandInImages.busybox(host);
+            StandInImages.busybox(
+                    host, "VOLUME /cache"); // shared routes must make replicas nevertheless
         }
         StandInImages.traefik(cluster.onA, 3);
         StandInImages.prometheus(cluster.onA);

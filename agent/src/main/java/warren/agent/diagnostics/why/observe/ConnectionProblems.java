@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.observe;
 
+import java.nio.file.Path;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.problem.FirewallText;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.why.resolve.Connection;
@@ -17,9 +18,6 @@ import warren.control.Remedy;
 import warren.control.text.RuleText;
 import warren.control.text.ShellText;
 import warren.net.IpAddress;
-
-import java.nio.file.Path;
-import java.util.StringJoiner;
 
 /// The text of the problems that `warren why` finds between two ends. Pure.
 public final class ConnectionProblems {

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.observe;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.base.problem.CheckResult;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.machine.container.AccessRule;
@@ -20,11 +23,6 @@ import warren.cluster.node.NodeAddress;
 import warren.control.Diagnosis;
 import warren.control.PortReport;
 import warren.net.IpAddress;
-
-import java.io.IOException;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
 
 /// Finds out whether this node's rules admit a connection, and whether anything listens for it.
 /// Thread-safe.

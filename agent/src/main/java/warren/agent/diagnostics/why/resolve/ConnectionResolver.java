@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.resolve;
 
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.machine.dns.ResolverFiles;
 import warren.agent.membership.map.LiveMap;
@@ -14,9 +15,6 @@ import warren.control.RefusedException;
 import warren.control.Remedy;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
-
-import java.util.List;
-import java.util.function.Function;
 
 /// Decides where a name leads for one source, and explains a name that leads nowhere. Thread-safe.
 ///
@@ -44,7 +42,7 @@ public record ConnectionResolver(
             return withoutReplicas(source, service, stable);
         }
         String wanted = service.name();
-        List<Target> found = targets.find(wanted);
+        List<Target> found = withoutWithheld(targets.find(wanted), wanted);
         if (found.isEmpty()) {
             return onOtherNetwork(source, service);
         }
@@ -56,6 +54,16 @@ public record ConnectionResolver(
                         "%s is the address of %2$s on its own network, whereas the name %2$s leads through Warren"
                                 .formatted(wanted, found.getFirst().name()))
                 : withNodeName(planner.connections(source, found, service), service);
+    }
+
+    /// Leaves out the containers from which the name is withheld, unless the name has no others.
+    private List<Target> withoutWithheld(List<Target> found, String name) {
+        List<IpAddress> withheld = names.viewOf(List.of()).withheldFrom(NameText.plain(name));
+        List<Target> others =
+                found.stream()
+                        .filter(it -> it.workload() == null || !withheld.contains(it.workload()))
+                        .toList();
+        return others.isEmpty() ? found : others;
     }
 
     /// For a stable name that leads to no replica. Replicas on other networks explain why.

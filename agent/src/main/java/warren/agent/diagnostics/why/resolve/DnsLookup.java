@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.resolve;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.names.NameView;
@@ -13,9 +14,6 @@ import warren.control.RefusedException;
 import warren.control.text.NameList;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /// Finds what DNS gives a container for a name, and explains names that cannot work. Thread-safe.
 record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner) {
@@ -75,11 +73,9 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
                                 .formatted(base, source.name()))
                 .because(
                         hidden
-                                + " keeps data, and has lost the name or has it only within its Compose project")
-                .fix("start the container that holds the name, or use the container's own name")
-                .fix(
-                        "if the container has the right data, promote it on its node",
-                        "warren promote CONTAINER");
+                                + " has lost the name, or has it only within its own Compose project")
+                .fix("start the container that is meant to hold the name")
+                .fix("to reach " + hidden + " instead, use that container's own name");
     }
 
     private String titles(List<IpAddress> addresses, String name) {

@@ -3,8 +3,11 @@ package warren.agent.diagnostics.why.resolve;
 
 import static java.util.stream.Collectors.toSet;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
 import warren.agent.diagnostics.why.resolve.NetworkAdvice.End;
 import warren.agent.diagnostics.why.resolve.NetworkAdvice.Kind;
 import warren.agent.machine.container.Container;
@@ -14,11 +17,6 @@ import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
 import warren.control.Remedy;
 import warren.net.IpAddress;
-
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /// Collects the facts about the cluster's networks that [NetworkAdvice] needs. Thread-safe.
 public record NetworkSurvey(TargetResolver targets) {

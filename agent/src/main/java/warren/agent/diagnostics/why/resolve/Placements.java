@@ -155,6 +155,11 @@ public record Placements(
                     Diagnosis.of(name + " is stopped on " + node)
                             .fix("start it on " + node, "docker start " + quoted)
                             .fix(readLog);
+            case STRANDED ->
+                    Diagnosis.of(name + " on " + node + " has lost its Warren network")
+                            .because(
+                                    "that node has left a cluster since the container was connected")
+                            .fix("connect it again on " + node, "warren docker enable");
             case PAUSED -> Diagnosis.of(name + " is paused on " + node).fix(unpause(name, node));
             case ORPHANED ->
                     unattached

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.holder;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ServiceId;
+import warren.cluster.node.NamedAddress;
+import warren.control.PromoteRequest;
+import warren.control.RefusedException;
+
+/// What `warren promote` does with one name of a set. Immutable.
+///
+/// @param scope the Compose service whose place the set takes. The same service of other projects
+/// keeps the name
+/// @param kind changes only at the operator's request, so that the command never redirects the
+/// clients of another project by itself
+/// @param displaced the claims that lose
+public record Succession(
+        OwnName name, ServiceId scope, NameClaim.Kind kind, List<Contest.Entry> displaced) {
+
+    /// @param others the claims of the other sets on listed nodes
+    /// @param forgotten the claims of forgotten nodes
+    /// @throws RefusedException if the set could take the place of several projects' services
+    static Succession of(
+            OwnName name, Contest others, List<Contest.Entry> forgotten, PromoteRequest request)
+            throws RefusedException {
+        NameClaim held = name.claim();
+        ServiceId scope =
+                held == null ? scope(name, others, forgotten, request.project()) : held.scope();
+        List<Contest.Entry> displaced = others.rivals(scope);
+        boolean forAll =
+                held != null
+                        ? held.kind() == NameClaim.Kind.ALL
+                        : displaced.isEmpty()
+                                ? others.namesakes(scope).isEmpty()
+                                : displaced.stream()
+                                        .anyMatch(it -> it.claim().kind() == NameClaim.Kind.ALL);
+        return new Succession(
+                name,
+                scope,
+                forAll || request.allClients() ? NameClaim.Kind.ALL : NameClaim.Kind.PROJECT,
+                displaced);
+    }
+
+    private static ServiceId scope(
+            OwnName name, Contest others, List<Contest.Entry> forgotten, @Nullable String project)
+            throws RefusedException {
+        ServiceId own = name.service();
+        List<NameClaim> services =
+                Stream.concat(others.holders().stream(), forgotten.stream())
+                        .map(Contest.Entry::claim)
+                        .filter(
+                                it ->
+                                        !it.scope().equals(ServiceId.NONE)
+                                                && !own.isNamesakeOf(it.scope()))
+                        .toList();
+        if (services.isEmpty() || own.name().equals(ServiceId.hash(name.slot().name()))) {
+            return own;
+        }
+        String wanted =
+                project == null ? own.project() : ServiceId.hash(NamedAddress.ofTitle(project));
+        Optional<ServiceId> named =
+                services.stream()
+                        .map(NameClaim::scope)
+                        .filter(it -> it.project().equals(wanted))
+                        .findFirst();
+        if (named.isPresent() || project != null) {
+            return named.orElse(new ServiceId(wanted, services.getFirst().scope().name()));
+        }
+        ServiceId first = services.getFirst().scope();
+        // A claim only for its own project shows that another project has had the name.
+        if (services.stream()
+                .allMatch(it -> it.scope().equals(first) && it.kind() == NameClaim.Kind.ALL)) {
+            return first;
+        }
+        throw HolderProblems.ambiguousProject(name.container(), name.slot().name()).refusal();
+    }
+
+    /// Whether any client gets another answer afterwards.
+    public boolean isChange() {
+        NameClaim held = name.claim();
+        return held == null || held.kind() != kind || !displaced.isEmpty();
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.holder;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import warren.control.Diagnosis;
+
+/// Examples of the problems that this package reports.
+public final class HolderSamples {
+    private HolderSamples() {}
+
+    public static List<Diagnosis> all() {
+        Set<String> names = new TreeSet<>(Set.of("db", "shop-db-1"));
+        return List.of(
+                HolderProblems.withheld(
+                        "shop-db-1", "host-b", names, new HolderProblems.Holder("host-a", true)),
+                HolderProblems.withheld(
+                        "db", "host-b", Set.of("db"), new HolderProblems.Holder("host-a", false)),
+                HolderProblems.withheld("db", "host-b", Set.of("db"), null),
+                HolderProblems.shared("shop-db-1", "host-a", names, List.of("host-b")),
+                HolderProblems.sharedByProjects("shop-db-1", "host-a", Set.of("db")),
+                HolderProblems.sharedWithOlderNode("db", Set.of("db"), List.of("host-b")));
+    }
+}
