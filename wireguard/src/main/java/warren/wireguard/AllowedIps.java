@@ -123,12 +123,6 @@ public final class AllowedIps<P> {
         }
     }
 
-    public int size() {
-        synchronized (lock) {
-            return prefixesOf.values().stream().mapToInt(TreeSet::size).sum();
-        }
-    }
-
     private @Nullable P exact(IpPrefix prefix) {
         return prefix.address().isV4()
                 ? TrieNode.exact(v4, keyHigh(prefix), 0, prefix.length())

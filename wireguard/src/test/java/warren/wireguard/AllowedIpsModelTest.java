@@ -79,7 +79,6 @@ final class AllowedIpsModelTest {
                     model.keySet().stream().filter(p -> model.get(p) == owner).sorted().toList();
             assertEquals(expected, table.prefixes(peer), () -> "seed " + seed);
         }
-        assertEquals(model.size(), table.size(), () -> "seed " + seed);
     }
 
     private Integer slow(IpAddress address) {

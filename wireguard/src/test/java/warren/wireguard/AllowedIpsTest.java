@@ -65,7 +65,7 @@ final class AllowedIpsTest {
         assertEquals("a", lookup("10.0.0.9"));
         assertTrue(table.remove(IpPrefix.parse("10.0.0.0/24"), "a"));
         assertNull(lookup("10.0.0.9"));
-        assertEquals(0, table.size());
+        assertEquals(List.of(), table.prefixes("a"));
     }
 
     @Test
@@ -78,7 +78,8 @@ final class AllowedIpsTest {
         assertEquals("b", lookup("10.1.1.1"));
         assertNull(lookup("10.2.0.0"));
         assertNull(lookup("fd00::1"));
-        assertEquals(1, table.size());
+        assertEquals(List.of(), table.prefixes("a"));
+        assertEquals(1, table.prefixes("b").size());
         table.removeAll("nobody");
     }
 
@@ -165,8 +166,8 @@ final class AllowedIpsTest {
         for (int peer = 0; peer < 1000; peer++) {
             assertNotNull(table.lookup(0x0a000000 | peer << 10 | 65));
             table.removeAll("p" + peer);
+            assertEquals(List.of(), table.prefixes("p" + peer));
         }
-        assertEquals(0, table.size());
         long end = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         long millis = (end - start) / 1_000_000;
         assertTrue(millis < 5000, "10,000 inserts and removals took " + millis + " ms");

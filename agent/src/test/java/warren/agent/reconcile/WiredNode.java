@@ -86,7 +86,7 @@ final class WiredNode implements AutoCloseable {
     static final String OTHER_LAN = "eth1";
     static final String OWN = "192.0.2.1";
     static final IpPrefix TRUSTED = IpPrefix.parse("192.0.2.0/24");
-    static final MacAddress HOST_MAC = MacAddress.parse("02:00:00:00:00:01");
+    static final MacAddress HOST_MAC = new MacAddress(0x0200_0000_0001L);
 
     /// Has a qdisc, and an address in the block of the VXLAN peer.
     static final String SHAPED = "10.100.8.7";

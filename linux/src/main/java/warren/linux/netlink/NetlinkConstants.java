@@ -18,7 +18,6 @@ public final class NetlinkConstants {
     static final int NLMSG_OVERRUN = 4;
 
     public static final int NLM_F_REQUEST = 0x01;
-    public static final int NLM_F_MULTI = 0x02;
     public static final int NLM_F_ACK = 0x04;
     static final int NLM_F_DUMP_INTR = 0x10;
     public static final int NLM_F_DUMP = 0x100 | 0x200; // NLM_F_ROOT | NLM_F_MATCH

@@ -26,13 +26,6 @@ public record MacAddress(long bits) {
         return new MacAddress(bits);
     }
 
-    /// Reads `02:00:00:00:00:01`.
-    ///
-    /// @throws IllegalArgumentException if the text has another form
-    public static MacAddress parse(String text) {
-        return of(COLONS.parseHex(text));
-    }
-
     byte[] toBytes() {
         byte[] bytes = new byte[LENGTH];
         for (int i = 0; i < LENGTH; i++) {

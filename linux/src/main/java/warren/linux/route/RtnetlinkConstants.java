@@ -73,7 +73,6 @@ public final class RtnetlinkConstants {
     static final int RTAX_MTU = 2;
     static final int RTNH_F_ONLINK = 4;
     public static final int RT_TABLE_UNSPEC = 0;
-    public static final int RT_TABLE_DEFAULT = 253;
     public static final int RT_TABLE_MAIN = 254;
     public static final int RT_TABLE_LOCAL = 255;
     public static final int RTPROT_KERNEL = 2;

@@ -40,7 +40,6 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
     private static final int TUN_F_USO6 = 0x40;
     // <linux/sockios.h>
     private static final long SIOCGIFFLAGS = 0x8913;
-    private static final long SIOCSIFFLAGS = 0x8914;
     private static final long SIOCGIFMTU = 0x8921;
     private static final long SIOCSIFMTU = 0x8922;
     private static final long SIOCGIFINDEX = 0x8933;
@@ -276,14 +275,6 @@ public sealed class Tun extends TunQueue permits TunPipe.PipeTun {
     public boolean isUp() throws ErrnoException {
         try (Arena arena = Arena.ofConfined()) {
             return (asked(arena, SIOCGIFFLAGS, "SIOCGIFFLAGS").flags() & IFF_UP) != 0;
-        }
-    }
-
-    public void setUp(boolean up) throws ErrnoException {
-        try (Arena arena = Arena.ofConfined()) {
-            var request = asked(arena, SIOCGIFFLAGS, "SIOCGIFFLAGS");
-            request.flags(up ? request.flags() | IFF_UP : request.flags() & ~IFF_UP);
-            ask(request, SIOCSIFFLAGS, up ? "SIOCSIFFLAGS up" : "SIOCSIFFLAGS down");
         }
     }
 

@@ -98,10 +98,5 @@ public final class TunPipe implements AutoCloseable {
         public boolean isUp() {
             return true;
         }
-
-        @Override
-        public void setUp(boolean up) {
-            throw new UnsupportedOperationException("always up");
-        }
     }
 }

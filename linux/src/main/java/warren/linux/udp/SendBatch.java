@@ -67,10 +67,6 @@ public final class SendBatch {
         splitAt = WHOLE;
     }
 
-    public int capacity() {
-        return headers.capacity();
-    }
-
     public int count() {
         return count;
     }

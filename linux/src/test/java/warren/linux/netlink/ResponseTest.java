@@ -12,7 +12,7 @@ import warren.linux.errno.Errno;
 
 class ResponseTest {
     private static final int NEWLINK = 16;
-    private static final int MULTI = NetlinkConstants.NLM_F_MULTI;
+    private static final int MULTI = 0x02; // NLM_F_MULTI
     private static final int INTERRUPTED = NetlinkConstants.NLM_F_DUMP_INTR;
     private static final byte[] OK = new byte[4];
 

@@ -19,9 +19,10 @@ import warren.net.IpPrefix;
 /// the port set to zero. Each test shows the `ip` commands that created the configuration, and the
 /// expected result.
 class DumpTest {
-    private static final MacAddress SEVEN = MacAddress.parse("02:00:00:00:00:07");
-    private static final MacAddress EIGHT = MacAddress.parse("02:00:00:00:00:08");
-    private static final MacAddress NINE = MacAddress.parse("02:00:00:00:00:09");
+    private static final int TABLE_DEFAULT = 253;
+    private static final MacAddress SEVEN = new MacAddress(0x0200_0000_0007L);
+    private static final MacAddress EIGHT = new MacAddress(0x0200_0000_0008L);
+    private static final MacAddress NINE = new MacAddress(0x0200_0000_0009L);
 
     // ip link add wnl0 address …:07 index 7 mtu 1420 type veth peer name wnl1 address …:08 index 8
     // ip link add wnlbr index 9 address …:09 type bridge; ip tuntap add wnltun mode tun
@@ -164,14 +165,14 @@ class DumpTest {
                         new Rule(Family.INET, 100, lookup, 5100),
                         new Rule(Family.INET, 101, Rule.Action.PROHIBIT, 0),
                         new Rule(Family.INET, 32766, lookup, RtnetlinkConstants.RT_TABLE_MAIN),
-                        new Rule(Family.INET, 32767, lookup, RtnetlinkConstants.RT_TABLE_DEFAULT)),
+                        new Rule(Family.INET, 32767, lookup, TABLE_DEFAULT)),
                 read("rules-ipv4", RuleCodec::decode));
     }
 
     // ip neigh add 10.100.0.2 lladdr 02:00:00:00:00:02 dev wnl0, and fd00::2
     @Test
     void neighbours() throws IOException {
-        var two = MacAddress.parse("02:00:00:00:00:02");
+        var two = new MacAddress(0x0200_0000_0002L);
         var neighbours = read("neighbours", NeighbourCodec::decode);
         for (var address : List.of("10.100.0.2", "fd00::2")) {
             var expected = Neighbour.permanent(7, IpAddress.parse(address), two);

@@ -32,7 +32,7 @@ import warren.net.IpPrefix;
 @Tag("root")
 @ExtendWith(LeakCheck.class)
 class RtnetlinkTest {
-    private static final MacAddress MAC = MacAddress.parse("02:00:00:00:00:07");
+    private static final MacAddress MAC = new MacAddress(0x0200_0000_0007L);
 
     private TestNamespace here;
     private TestNamespace there;
@@ -507,7 +507,7 @@ class RtnetlinkTest {
         var seen = here.ip("neigh show nud permanent");
         assertTrue(seen.contains("10.100.0.2 dev wnl0 lladdr 02:00:00:00:00:07 PERMANENT"), seen);
 
-        var other = Neighbour.permanent(link, v4.address(), MacAddress.parse("02:00:00:00:00:08"));
+        var other = Neighbour.permanent(link, v4.address(), new MacAddress(0x0200_0000_0008L));
         rtnetlink.neighbourReplace(other);
         assertTrue(rtnetlink.neighbours().contains(other));
         assertTrue(rtnetlink.neighbourDelete(other));

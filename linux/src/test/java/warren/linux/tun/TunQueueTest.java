@@ -101,7 +101,7 @@ final class TunQueueTest {
     @Test
     void deletedInterfaceInvalidatesEveryQueue() throws Exception {
         try (Tun tun = network.call(() -> Tun.openQueues("wiotun", false, QUEUES))) {
-            tun.setUp(true);
+            network.ip("link set wiotun up");
             network.ip("link del wiotun");
             for (TunQueue queue : tun.queues()) {
                 var poll = new Poll(arena, 1);

@@ -93,10 +93,9 @@ final class TunTest {
             assertEquals(9000, tun.mtu());
 
             assertFalse(tun.isUp());
-            tun.setUp(true);
+            network.ip("link set wiotun up");
             assertTrue(tun.isUp());
-            assertTrue(network.ip("-o link show wiotun").contains(",UP"));
-            tun.setUp(false);
+            network.ip("link set wiotun down");
             assertFalse(tun.isUp());
             assertTrue(tun.index() > 1);
             var e = assertThrows(ErrnoException.class, () -> tun.mtu(1 << 20));
@@ -149,7 +148,7 @@ final class TunTest {
         try (Tun tun = network.call(() -> Tun.open("wiotun"))) {
             buffer.set(JAVA_BYTE, 0, (byte) 0x45);
             assertFalse(tun.write(buffer, 0, 40), "the interface is down");
-            tun.setUp(true);
+            network.ip("link set wiotun up");
             buffer.set(JAVA_BYTE, 0, (byte) 0x95);
             assertFalse(tun.write(buffer, 0, 40), "no IP version 9");
             assertFalse(tun.write(buffer, 0, 0), "nothing");
@@ -159,7 +158,7 @@ final class TunTest {
     @Test
     void deletedInterfaceInvalidatesTheDescriptor() throws Exception {
         try (Tun tun = network.call(() -> Tun.open("wiotun"))) {
-            tun.setUp(true);
+            network.ip("link set wiotun up");
             var poll = new Poll(arena, 1);
             int slot = poll.add(tun.fd(), Poll.READ);
             network.ip("link del wiotun");

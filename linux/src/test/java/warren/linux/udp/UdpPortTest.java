@@ -32,14 +32,15 @@ import warren.linux.testing.PrivateNetwork;
 @Timeout(180)
 @ExtendWith(LeakCheck.class)
 final class UdpPortTest {
+    private static final int SLOTS = 64;
     private static final long LOCALHOST = 0x7f00_0001L;
     private static final long SECOND_V4 = 0x0a09_0001L;
     private static final long SECOND_V6_HIGH = 0xfd09_0000_0000_0000L;
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment payload = arena.allocate(65_536);
-    private final SendBatch out = new SendBatch(arena, 64);
-    private final ReceiveBatch in = new ReceiveBatch(arena, 64, 2048, 16);
+    private final SendBatch out = new SendBatch(arena, SLOTS);
+    private final ReceiveBatch in = new ReceiveBatch(arena, SLOTS, 2048, 16);
     private PrivateNetwork network;
     private UdpPort a;
     private UdpPort b;
@@ -191,12 +192,12 @@ final class UdpPortTest {
 
     @Test
     void aBatchIsReceivedInOrderAndNothingWaitsAfterIt() throws Exception {
-        for (int i = 0; i < out.capacity(); i++) {
+        for (int i = 0; i < SLOTS; i++) {
             addV4("message " + i, LOCALHOST);
         }
         assertEquals(0, out.room());
         assertTrue(a.v4().send(out));
-        assertEquals(out.capacity(), await(b.v4()));
+        assertEquals(SLOTS, await(b.v4()));
         for (int i = 0; i < in.count(); i++) {
             assertArrayEquals(("message " + i).getBytes(UTF_8), received(i));
         }
@@ -260,7 +261,7 @@ final class UdpPortTest {
         boolean full = false;
         for (int i = 0; i < 100 && !full; i++) {
             out.clear();
-            for (int j = 0; j < out.capacity(); j++) {
+            for (int j = 0; j < SLOTS; j++) {
                 int slot = out.add(payload, 0, 1400);
                 out.destination(slot, 32, 0, 0x0a08_0002L, b.port());
             }
@@ -282,7 +283,7 @@ final class UdpPortTest {
     void aBatchRefusesWhatDoesNotFit() {
         assertThrows(IndexOutOfBoundsException.class, () -> out.add(payload, 65_000, 1000));
         assertThrows(IndexOutOfBoundsException.class, () -> out.destination(0, 32, 0, 1, 1));
-        for (int i = 0; i < out.capacity(); i++) {
+        for (int i = 0; i < SLOTS; i++) {
             addV4("x", LOCALHOST);
         }
         assertThrows(IndexOutOfBoundsException.class, () -> addV4("x", LOCALHOST));
@@ -348,7 +349,7 @@ final class UdpPortTest {
         append("twoe", 196); // directly after the last piece, so it needs none of its own
         append("nd", 0);
         out.segment(slot, 4);
-        assertEquals(out.capacity() - 3, out.room());
+        assertEquals(SLOTS - 3, out.room());
         assertEquals(4, out.datagrams(slot));
         addV4("after", LOCALHOST);
         assertTrue(a.v4().send(out));

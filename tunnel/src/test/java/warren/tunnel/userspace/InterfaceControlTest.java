@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.net.DatagramSocket;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.linux.EventFd;
 import warren.linux.Poll;
 import warren.linux.errno.Errno;
-import warren.linux.errno.ErrnoException;
+import warren.linux.route.LinkSettings;
+import warren.linux.route.Rtnetlink;
 import warren.linux.testing.PrivateNetwork;
 import warren.linux.tun.Tun;
 import warren.net.Endpoint;
@@ -118,7 +120,7 @@ class InterfaceControlTest {
     }
 
     private List<State> statesWhileComingUp(BiConsumer<WireguardInterface, InterfaceControl> onceUp)
-            throws ErrnoException {
+            throws IOException {
         return statesWhileComingUp(onceUp, null);
     }
 
@@ -126,7 +128,7 @@ class InterfaceControlTest {
     /// `WireguardInterface.up`.
     private List<State> statesWhileComingUp(
             BiConsumer<WireguardInterface, InterfaceControl> onceUp, Consumer<State> dropRoot)
-            throws ErrnoException {
+            throws IOException {
         var timestamps = new StoredTimestamps(InstantSource.system(), directory);
         var device =
                 new WireguardInterface(
@@ -138,6 +140,7 @@ class InterfaceControlTest {
         Set<State> states = new LinkedHashSet<>();
         try (Arena arena = Arena.ofConfined();
                 Tun tun = Tun.open("wtnac");
+                Rtnetlink netlink = Rtnetlink.open();
                 TunnelRoutes inner = TunnelRoutes.open(tun.index());
                 EventFd changed = EventFd.open();
                 LaneSocket socket = new LaneSocket(changed, false)) {
@@ -158,7 +161,7 @@ class InterfaceControlTest {
                             dropRoot == null
                                     ? null
                                     : () -> dropRoot.accept(State.of(device, socket)));
-            tun.setUp(true);
+            netlink.linkSet(tun.index(), LinkSettings.NONE.withUp(true));
             control.followInterface();
             onceUp.accept(device, control);
         }

@@ -167,7 +167,7 @@ class ShortcutRulesTest {
         try (Arena arena = Arena.ofConfined()) {
             for (String name : LINKS) {
                 links.add(Tun.open(name.replace("tunnel", tunnel)));
-                links.getLast().setUp(true);
+                Tool.run("", "ip", "link", "set", links.getLast().name(), "up");
             }
             Tool.run("link set lo up\n" + ROUTES.replace("tunnel", tunnel), "ip", "-batch", "-");
             // Even with nodad, a kernel worker adds the local route of an IPv6 address later.
