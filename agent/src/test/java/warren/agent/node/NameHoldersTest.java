@@ -267,9 +267,10 @@ class NameHoldersTest {
         hosts.pass(30);
         b.agent.daemon().call(Routes.FORGET, new NodeRequest("a"));
         b.restartAgent(hosts.agents);
-        hosts.pass(10);
-        b.runWithData("db");
+        hosts.pass(31); // a restarted agent claims nothing until it has caught up, or for 30 s
+        IpAddress successor = b.runWithData("db");
         hosts.pass(2);
+        assertEquals(Set.of(successor), b.resolve("db"));
         b.docker.remove("db");
         hosts.agents.unite();
         hosts.pass(90);
