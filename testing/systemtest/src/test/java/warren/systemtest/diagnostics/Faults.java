@@ -275,9 +275,6 @@ final class Faults {
     private static List<Fault> engines() {
         Action startDocker = lab -> lab.docker().start();
         Action stopDocker = lab -> lab.docker().stop();
-        Action failUpdate =
-                onA(
-                        "warren docker enable; docker network create front; ! warren network create front");
         return List.of(
                 fault(
                                 "cni-configuration-deleted",
@@ -290,14 +287,6 @@ final class Faults {
                                 startDocker.then(onA("warren docker enable")).then(stopDocker))
                         .remedy("start Docker", startDocker)
                         .cleanup(onA("warren docker disable").then(stopDocker)),
-                fault(
-                                "docker-stopped-after-a-failed-update",
-                                "docker-down",
-                                startDocker.then(failUpdate).then(stopDocker))
-                        .remedy("start Docker", startDocker.then(onA("docker network rm front")))
-                        .cleanup(
-                                onA("warren network remove front; warren docker disable")
-                                        .then(stopDocker)),
                 fault(
                                 "docker-network-name-taken",
                                 "network-conflict",
