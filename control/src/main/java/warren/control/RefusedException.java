@@ -4,7 +4,7 @@ package warren.control;
 import org.jspecify.annotations.Nullable;
 
 /// The agent has refused a request, or no agent is running.
-public final class RefusedException extends ProblemException {
+public class RefusedException extends ProblemException {
     private static final long serialVersionUID = 1;
 
     private final boolean retryable;

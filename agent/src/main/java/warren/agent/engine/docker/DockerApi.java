@@ -3,7 +3,8 @@ package warren.agent.engine.docker;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import warren.agent.naming.discovery.ShareLabel;
@@ -55,15 +56,15 @@ interface DockerApi {
         return all.body();
     }
 
-    /// The names or the IDs of the networks that use Warren's driver.
-    ///
-    /// @param field `Name` or `Id`
-    default List<String> warrenNetworks(String field) throws IOException {
-        return networks()
-                .valueStream()
-                .filter(it -> it.path("Driver").stringValue("").equals(DockerEngine.NAME))
-                .map(it -> it.path(field).stringValue(""))
-                .toList();
+    /// The IDs of the networks that use Warren's driver, by name.
+    default Map<String, String> warrenNetworks() throws IOException {
+        Map<String, String> ids = new LinkedHashMap<>();
+        for (JsonNode network : networks()) {
+            if (network.path("Driver").stringValue("").equals(DockerEngine.NAME)) {
+                ids.put(network.path("Name").stringValue(""), network.path("Id").stringValue(""));
+            }
+        }
+        return ids;
     }
 
     /// The networks of all drivers.

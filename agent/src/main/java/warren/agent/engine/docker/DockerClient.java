@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.engine.docker;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
+import java.net.SocketException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.naming.discovery.ShareLabel;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
 import warren.control.http.UnixHttp;
 
@@ -188,7 +191,10 @@ final class DockerClient implements DockerApi {
                 cause instanceof JacksonException json
                         ? json.getOriginalMessage()
                         : cause.getMessage();
-        return new IOException("Docker request " + request + " failed: " + reason, cause);
+        String summary = "Docker request " + request + " failed: " + reason;
+        return cause instanceof EOFException || cause instanceof SocketException
+                ? new DockerUnreachableException(Diagnosis.of(summary), cause)
+                : new IOException(summary, cause);
     }
 
     private UnixHttp connect() throws IOException {
@@ -196,12 +202,11 @@ final class DockerClient implements DockerApi {
         try {
             return new UnixHttp(socket, TIMEOUT);
         } catch (IOException e) {
-            RefusedException refused =
-                    RefusedException.of(
-                            "cannot connect to Docker at " + socket,
-                            "start Docker, or set docker-socket and restart the agent, which does not see your shell's DOCKER_HOST");
-            refused.addSuppressed(e);
-            throw refused;
+            throw new DockerUnreachableException(
+                    Diagnosis.of("cannot connect to Docker at " + socket)
+                            .fix(
+                                    "start Docker, or set docker-socket and restart the agent, which does not see your shell's DOCKER_HOST"),
+                    e);
         }
     }
 }

@@ -182,15 +182,6 @@ public final class DockerEngine implements AutoCloseable, Feature {
         return driver == null ? Map.of() : networks.problems();
     }
 
-    /// The [#networkProblems] for `status`. Empty while the agent cannot reach Docker, because
-    /// [#problems] then reports the cause.
-    List<Diagnosis> networkFindings() {
-        Driver now = driver;
-        return now == null || now.watch.connectionProblem() != null
-                ? List.of()
-                : List.copyOf(networks.problems().values());
-    }
-
     public List<Diagnosis> problems() {
         Driver now = driver;
         if (now == null) {

@@ -59,6 +59,8 @@ final class DockerNetworks {
             lastSeen = outcome.kept();
             replica.reserve(outcome.reserved());
             reconcileDefault();
+        } catch (DockerUnreachableException e) {
+            throw e; // the watch reports that Docker is down
         } catch (IOException e) {
             found.put(NAME, DockerProblems.cannotUpdate(e));
             throw e;
@@ -101,7 +103,7 @@ final class DockerNetworks {
 
     /// The IDs of Warren's networks in Docker.
     Set<String> ids() throws IOException {
-        return new LinkedHashSet<>(docker.warrenNetworks("Id"));
+        return new LinkedHashSet<>(docker.warrenNetworks().values());
     }
 
     /// Inspects the default network. The status is 404 if it does not exist.

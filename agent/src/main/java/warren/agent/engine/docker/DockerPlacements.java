@@ -122,7 +122,7 @@ record DockerPlacements(
     /// other aliases need an inspection, which Docker delays while it starts that container.
     private Optional<JsonNode> findByAlias(List<JsonNode> exited, Predicate<String> isWanted)
             throws IOException {
-        List<String> networks = docker.warrenNetworks("Name");
+        List<String> networks = List.copyOf(docker.warrenNetworks().keySet());
         List<JsonNode> candidates =
                 exited.stream()
                         .filter(it -> endpoints(it, networks).findAny().isPresent())

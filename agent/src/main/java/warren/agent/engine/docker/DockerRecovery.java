@@ -76,7 +76,7 @@ final class DockerRecovery {
 
     /// If Docker starts before the agent, Docker fails to restart containers and does not retry.
     private void retryRestart(JsonNode containers) throws IOException {
-        Set<String> networks = Set.copyOf(docker.warrenNetworks("Name"));
+        Set<String> networks = docker.warrenNetworks().keySet();
         for (JsonNode container : containers) {
             if (container.path("State").stringValue("").equals("exited")) {
                 background.execute(() -> retryRestart(container, networks));

@@ -133,7 +133,7 @@ public final class NamedNetworks implements Feature {
                         replica.table().definitions().stream()
                                 .map(this::conflict)
                                 .filter(Objects::nonNull),
-                        docker.networkFindings().stream())
+                        docker.networkProblems().values().stream())
                 .toList();
     }
 

@@ -4,7 +4,6 @@ package warren.agent.engine.docker;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -79,7 +78,7 @@ final class StrandedContainers {
 
     /// Remembers all connections to Warren's networks, which are about to go.
     void rememberAll() throws IOException {
-        remember((_, _) -> true);
+        remember(docker.warrenNetworks(), (_, _) -> true);
     }
 
     /// Disconnects the running containers whose address the agent no longer knows, so that Docker
@@ -89,6 +88,7 @@ final class StrandedContainers {
     void disconnectRunning(Supplier<Set<String>> held) throws IOException {
         for (Reconnection each :
                 remember(
+                        docker.warrenNetworks(),
                         (endpoint, _) ->
                                 isRunning(endpoint) && !held.get().contains(key(endpoint)))) {
             each.disconnect(docker);
@@ -97,12 +97,14 @@ final class StrandedContainers {
 
     /// Connects all stranded containers whose network exists. Returns whether any was connected.
     boolean reconnect(Supplier<Set<String>> held) throws IOException {
+        Map<String, String> networks = docker.warrenNetworks();
         remember(
+                networks,
                 (endpoint, networkId) ->
                         !isRunning(endpoint)
                                 && !List.of("", networkId)
                                         .contains(endpoint.path("NetworkID").stringValue("")));
-        Map<String, String> networks = networkIds();
+
         List<Reconnection> before = pending;
         failure = null;
         for (Reconnection each : before) {
@@ -158,10 +160,13 @@ final class StrandedContainers {
 
     /// Saves and returns the connections that a test selects by their endpoint and the current ID
     /// of their network.
+    ///
+    /// @param networks see [DockerApi#warrenNetworks]
     @CanIgnoreReturnValue
-    private List<Reconnection> remember(BiPredicate<JsonNode, String> isStranded)
+    private List<Reconnection> remember(
+            Map<String, String> networks, BiPredicate<JsonNode, String> isStranded)
             throws IOException {
-        Map<String, String> networks = networkIds();
+
         List<Reconnection> found = new ArrayList<>();
         for (JsonNode listed : docker.containers()) {
             for (Map.Entry<String, JsonNode> endpoint :
@@ -184,20 +189,6 @@ final class StrandedContainers {
                                 found.stream())
                         .toList());
         return found;
-    }
-
-    /// The IDs of Warren's networks, by name.
-    private Map<String, String> networkIds() throws IOException {
-        Map<String, String> ids = new HashMap<>();
-        docker.networks()
-                .valueStream()
-                .filter(it -> it.path("Driver").stringValue("").equals(DockerEngine.NAME))
-                .forEach(
-                        it ->
-                                ids.put(
-                                        it.path("Name").stringValue(""),
-                                        it.path("Id").stringValue("")));
-        return ids;
     }
 
     private void save(List<Reconnection> next) throws IOException {

@@ -2,6 +2,7 @@
 package warren.agent.engine.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,23 @@ class DockerClientTest {
             RefusedException e = assertThrows(RefusedException.class, client(null, host)::socket);
             assertTrue(e.problem().line().contains("set docker-socket"));
         }
+    }
+
+    @Test
+    void aDaemonThatShutsDownIsUnreachable() throws Exception {
+        Path socket = directory.resolve("s");
+        DockerClient client = client(socket, null);
+        try (ServerSocketChannel server = listen(socket)) {
+            var request = new FutureTask<>(client::networks);
+            Thread.startVirtualThread(request);
+            try (SocketChannel peer = server.accept()) {
+                assertEquals("GET /_ping HTTP/1.1", requestLine(peer));
+            }
+            assertInstanceOf(
+                    DockerUnreachableException.class,
+                    assertThrows(ExecutionException.class, request::get).getCause());
+        }
+        assertThrows(DockerUnreachableException.class, client::networks);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ import warren.agent.naming.discovery.OwnDescriptions;
 import warren.agent.node.PluginTest;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
+import warren.control.Diagnosis;
 import warren.control.Placement;
 import warren.control.Placement.Kind;
 import warren.control.Placement.State;
@@ -37,6 +39,7 @@ class DockerWatchTest extends PluginTest {
     private @Nullable Thread reader;
     private long nowNanos;
     private int reconciled;
+    private @Nullable IOException reconcileFailure;
 
     @BeforeEach
     void createWatch() throws IOException {
@@ -48,7 +51,15 @@ class DockerWatchTest extends PluginTest {
                         new KeptRules(state(), backup()),
                         requests::add,
                         () -> {},
-                        () -> ++reconciled > 0);
+                        this::reconcile);
+    }
+
+    private boolean reconcile() throws IOException {
+        reconciled++;
+        if (reconcileFailure != null) {
+            throw reconcileFailure;
+        }
+        return true;
     }
 
     @AfterEach
@@ -114,6 +125,23 @@ class DockerWatchTest extends PluginTest {
 
         docker.refusesConnections = false;
         connect("first");
+        assertNull(watch.connectionProblem());
+    }
+
+    @Test
+    void aDockerThatRefusesRequestsWhileItsStreamIsOpenIsReportedAsDown() throws Exception {
+        reconcileFailure = new IOException("Docker has refused one network");
+        connect("first");
+        assertNull(watch.connectionProblem());
+
+        reconcileFailure =
+                new DockerUnreachableException(Diagnosis.of("cannot connect"), new EOFException());
+        watch.networksChanged();
+        pass(0);
+        assertEquals("cannot connect", watch.connectionProblem().evidence().getFirst());
+
+        reconcileFailure = null;
+        pass(30);
         assertNull(watch.connectionProblem());
     }
 
