@@ -267,7 +267,9 @@ class NameHoldersTest {
         hosts.pass(30);
         b.agent.daemon().call(Routes.FORGET, new NodeRequest("a"));
         b.restartAgent(hosts.agents);
-        hosts.pass(31); // a restarted agent claims nothing until it has caught up, or for 30 s
+        // The restart loses the rumour of `forget`, so b's names differ from c's until c next
+        // compares its members with b. Until then, or for 30 s, b claims nothing.
+        hosts.pass(31);
         IpAddress successor = b.runWithData("db");
         hosts.pass(2);
         assertEquals(Set.of(successor), b.resolve("db"));

@@ -19,14 +19,10 @@ import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.member.NameReplica;
 import warren.agent.naming.holder.NameHolders;
-import warren.agent.naming.holder.OwnName;
-import warren.agent.naming.holder.Succession;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
-import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.net.IpAddress;
 
@@ -38,18 +34,13 @@ public final class NamePublisher implements Feature {
     private final NameTable table;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile LocalNames local = LocalNames.NONE;
-    private volatile boolean hasData;
-    private volatile List<Diagnosis> conflicts = List.of();
 
     // Guarded by `this`.
     private final ReservedServices services;
-    private final NameHolders holders;
+    private final HeldNames held;
     private EngineContents contents = EngineContents.UNKNOWN;
     private Set<IpAddress> ipv4Only = Set.of();
     private boolean hasPublished;
-
-    /// The [NameTable#version] that the holders have last seen.
-    private long decidedVersion;
 
     public NamePublisher(NodeCore core) {
         this.host = core.host();
@@ -57,13 +48,13 @@ public final class NamePublisher implements Feature {
         this.gossip = core.gossip().names();
         this.table = new NameTable(map.get());
         this.services = new ReservedServices(core.files().directory());
-        this.holders = new NameHolders(core);
+        this.held = new HeldNames(core, this::claims);
     }
 
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.PROMOTE, this::promote);
-        registry.addFindings(Check.CONTAINERS, () -> conflicts);
+        registry.addFindings(Check.CONTAINERS, held::conflicts);
     }
 
     /// @param published runs after this node's names may have changed, and must not block
@@ -77,16 +68,21 @@ public final class NamePublisher implements Feature {
 
     /// Updated by the first call after a change.
     NameTable table() {
+        return claims().table();
+    }
+
+    private KnownClaims claims() {
         synchronized (table) { // so that older inputs never replace newer ones
             Map<NodeId, List<NamedAddress>> others = gossip.all();
-            table.update(map.get(), local.published(), others);
+            NetworkMap now = map.get();
+            table.update(now, local.published(), others);
+            return new KnownClaims(table, now, others);
         }
-        return table;
     }
 
     /// Whether [#poll] must follow each change of other nodes' names.
     public boolean hasData() {
-        return hasData;
+        return held.hasData();
     }
 
     /// Enters the containers that the previous agent has left into the table, because the first
@@ -127,26 +123,12 @@ public final class NamePublisher implements Feature {
     }
 
     private OwnMarkers decide(List<Container> containers) {
-        if (!holders.isEmpty() || containers.stream().anyMatch(it -> it.names().data().exists())) {
-            boolean _ = holders.poll(hasCaughtUp()); // before the claims are read
-            KnownClaims claims = claims();
-            decidedVersion = claims.table().version();
-            holders.update(containers, contents, claims);
-            conflicts = new NameConflicts(claims.table(), claims.map()).of(holders, claims);
-        }
-        hasData = !holders.isEmpty();
+        held.decide(containers, contents);
+        NameHolders holders = held.holders();
         List<String> others =
                 Stream.concat(holders.markers(false).stream(), services.markers().stream())
                         .toList();
         return new OwnMarkers(holders.markers(true), others, holders.withheld(), ipv4Only);
-    }
-
-    private boolean hasCaughtUp() {
-        return gossip.isConfirmed() || map.get().peers().isEmpty();
-    }
-
-    private KnownClaims claims() {
-        return new KnownClaims(table(), map.get(), gossip.all());
     }
 
     private void publish(NetworkMap now, List<Container> containers, OwnMarkers markers) {
@@ -172,8 +154,7 @@ public final class NamePublisher implements Feature {
     /// Reacts to other nodes' claims and to the passing of time. Call it at least every second, on
     /// a platform thread.
     public synchronized void poll() {
-        boolean isDue = holders.poll(hasCaughtUp());
-        if (hasPublished && hasData && (isDue || table().version() != decidedVersion)) {
+        if (held.poll() && hasPublished) {
             NetworkMap now = map.get();
             List<Container> containers = connected(now);
             OwnMarkers markers = decide(containers);
@@ -181,14 +162,14 @@ public final class NamePublisher implements Feature {
                 publish(now, containers, markers);
             }
         }
-        holders.endConnections();
+        held.holders().endConnections();
     }
 
     /// Notes what exists in Docker, and returns whether that has changed.
     public synchronized boolean setContents(EngineContents next) {
         boolean changed = !next.equals(contents);
         contents = next;
-        if (services.update(next) || (changed && hasData)) {
+        if (services.update(next) || (changed && hasData())) {
             publish();
         }
         return changed;
@@ -205,30 +186,15 @@ public final class NamePublisher implements Feature {
 
     /// Releases the names of a container outside Docker, which is detached for good.
     public synchronized void removed(String container) {
-        if (hasData) {
-            holders.removed(container);
+        if (hasData()) {
+            held.holders().removed(container);
             publish();
         }
     }
 
     private synchronized Promotion promote(PromoteRequest request) throws IOException {
-        String wanted = request.name();
         publish();
-        List<OwnName> set = holders.find(wanted);
-        KnownClaims claims = claims();
-        var report = new NameConflicts(claims.table(), claims.map());
-        if (set.isEmpty()) {
-            throw report.nothingToPromote(wanted).refusal();
-        }
-        String project = request.project();
-        if (project != null && !claims.table().hasProject(NamedAddress.ofTitle(project))) {
-            throw RefusedException.of(
-                    "no node has a container of the Compose project " + project,
-                    "see `docker compose ls --all`");
-        }
-        List<Succession> steps = holders.planPromotion(set, request, claims);
-        Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));
-        holders.promote(steps, claims);
+        Promotion result = held.promote(request);
         publish();
         return result;
     }
