@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import warren.agent.machine.container.ContainerNames;
 import warren.net.IpAddress;
 
 /// A DNS query with one question, and the responses to it (RFC 1035 section 4). Immutable.
@@ -83,18 +82,13 @@ public final class DnsQuery {
                 : new DnsQuery(bytes, end, name.toString().toLowerCase(Locale.ROOT), tcp);
     }
 
-    /// A recursive query with ID 0, for a name that [#isName] accepts.
+    /// A recursive query with ID 0, for a name that [ContainerNames#isDomainName] accepts.
     public static DnsQuery of(String name, int type, boolean tcp) {
         byte[] labels = encode(name);
         ByteBuffer out = ByteBuffer.allocate(DnsHeader.LENGTH + labels.length + 4);
         out.putInt(RECURSION_DESIRED).putShort((short) 1).position(DnsHeader.LENGTH);
         out.put(labels).putShort((short) type).putShort((short) CLASS_IN);
         return new DnsQuery(out.array(), out.capacity(), name, tcp);
-    }
-
-    /// Whether the text can be encoded as a domain name.
-    public static boolean isName(String text) {
-        return ContainerNames.isDomainName(text);
     }
 
     /// In lower case, without the final dot. A dot inside a label becomes NUL and matches no name.
@@ -166,7 +160,7 @@ public final class DnsQuery {
         return respond(DnsHeader.NOERROR, addresses.stream().map(IpAddress::toBytes).toList());
     }
 
-    /// @param target a name that [#isName] accepts
+    /// @param target a name that [ContainerNames#isDomainName] accepts
     public byte[] respondWithName(String target) {
         return respond(DnsHeader.NOERROR, List.of(encode(target)));
     }

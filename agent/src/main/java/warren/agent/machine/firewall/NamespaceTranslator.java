@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.SandboxPaths;
 import warren.agent.machine.kernel.NodeNetwork;
@@ -129,10 +130,10 @@ public final class NamespaceTranslator implements AddressTranslator {
     private static boolean moveFlows(Update update, NetworkNamespace namespace) throws IOException {
         try (ConnectionTable table = namespace.run(ConnectionTable::open)) {
             List<Connection> stale = table.find(it -> isStale(it, update));
-            List<TcpConnections.Connection> open =
+            Set<Ends> open =
                     stale.stream().anyMatch(NamespaceTranslator::hasHandshake)
-                            ? namespace.run(TcpConnections::list)
-                            : List.of();
+                            ? Ends.of(namespace.run(TcpConnections::list))
+                            : Set.of();
             List<Connection> ended = stale.stream().filter(it -> !isOpen(it, open)).toList();
             for (Connection flow : ended) {
                 table.delete(flow);
@@ -145,15 +146,20 @@ public final class NamespaceTranslator implements AddressTranslator {
         return flow.protocol() == TCP && flow.assured();
     }
 
+    /// What a socket and its flow have in common.
+    record Ends(int localPort, IpAddress remote, int remotePort) {
+        static Set<Ends> of(List<TcpConnections.Connection> sockets) {
+            return sockets.stream()
+                    .map(it -> new Ends(it.localPort(), it.remote(), it.remotePort()))
+                    .collect(Collectors.toSet());
+        }
+    }
+
     /// @param open the connections of the namespace's own sockets
-    static boolean isOpen(Connection flow, List<TcpConnections.Connection> open) {
+    static boolean isOpen(Connection flow, Set<Ends> open) {
         return hasHandshake(flow)
-                && open.stream()
-                        .anyMatch(
-                                it ->
-                                        it.remote().equals(flow.destination())
-                                                && it.remotePort() == flow.destinationPort()
-                                                && it.localPort() == flow.sourcePort());
+                && open.contains(
+                        new Ends(flow.sourcePort(), flow.destination(), flow.destinationPort()));
     }
 
     static boolean isStale(Connection flow, Update update) {

@@ -31,17 +31,21 @@ public record Succession(
                 held == null ? scope(name, others, forgotten, request.project()) : held.scope();
         List<Contest.Entry> displaced = others.rivals(scope);
         boolean forAll =
-                held != null
-                        ? held.kind() == NameClaim.Kind.ALL
-                        : displaced.isEmpty()
-                                ? others.namesakes(scope).isEmpty()
-                                : displaced.stream()
-                                        .anyMatch(it -> it.claim().kind() == NameClaim.Kind.ALL);
+                held == null ? takesAllClients(scope, others) : held.kind() == NameClaim.Kind.ALL;
         return new Succession(
                 name,
                 scope,
                 forAll || request.allClients() ? NameClaim.Kind.ALL : NameClaim.Kind.PROJECT,
                 displaced);
+    }
+
+    /// A successor gets the clients of the sets that it displaces. Without such sets, it gets all
+    /// clients unless another project has the same service.
+    private static boolean takesAllClients(ServiceId scope, Contest others) {
+        List<Contest.Entry> displaced = others.rivals(scope);
+        return displaced.isEmpty()
+                ? others.namesakes(scope).isEmpty()
+                : displaced.stream().anyMatch(it -> it.claim().kind() == NameClaim.Kind.ALL);
     }
 
     private static ServiceId scope(

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.dns.DnsHeader;
 import warren.agent.machine.dns.DnsListeners;
 import warren.agent.machine.dns.DnsQuery;
@@ -64,7 +65,7 @@ record DnsCheck(DnsListeners listeners) {
             return unnamed(container.address());
         }
         String own = NamedAddress.ofTitle(container.title()) + "." + Names.DOMAIN;
-        boolean hasName = DnsQuery.isName(own);
+        boolean hasName = ContainerNames.isDomainName(own);
         String name = hasName ? own : Names.DOMAIN;
         for (boolean tcp : new boolean[] {false, true}) {
             try {

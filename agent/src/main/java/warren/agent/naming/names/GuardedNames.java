@@ -63,25 +63,22 @@ final class GuardedNames {
         Set<String> hidden = new HashSet<>();
         for (Container each : docker) {
             ContainerNames own = each.names();
+            Collection<Scope.Network> neighbours =
+                    clients.getOrDefault(overlay.around(each.address()), Map.of()).values();
             for (String name : own.dnsNames()) {
                 if ((own.data().exists() || name.equals(own.project().service()))
-                        && clients
-                                .getOrDefault(overlay.around(each.address()), Map.of())
-                                .values()
-                                .stream()
-                                .anyMatch(
-                                        client ->
-                                                table.replicas(name, client, false).stream()
-                                                        .noneMatch(
-                                                                it ->
-                                                                        it.address()
-                                                                                .equals(
-                                                                                        each
-                                                                                                .address())))) {
+                        && !neighbours.stream()
+                                .allMatch(client -> leadsTo(table, name, client, each))) {
                     hidden.add(name);
                 }
             }
         }
         return hidden;
+    }
+
+    private static boolean leadsTo(
+            NameTable table, String name, Scope.Network client, Container server) {
+        return table.replicas(name, client, false).stream()
+                .anyMatch(it -> it.address().equals(server.address()));
     }
 }

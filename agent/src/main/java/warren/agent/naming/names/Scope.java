@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.device.Device;
-import warren.agent.machine.dns.DnsQuery;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
@@ -166,7 +165,7 @@ record Scope(List<Network> networks, boolean hasIpv6) {
         return networks.stream()
                 .filter(it -> it.isDocker && it.matches.test(on))
                 .map(it -> name + "." + it.names.network())
-                .filter(DnsQuery::isName)
+                .filter(ContainerNames::isDomainName)
                 .findFirst()
                 .orElse(name + "." + Names.DOMAIN);
     }

@@ -56,6 +56,6 @@ final class NamespaceTranslatorTest {
         assertEquals(
                 moves,
                 NamespaceTranslator.isStale(flow, update)
-                        && !NamespaceTranslator.isOpen(flow, open));
+                        && !NamespaceTranslator.isOpen(flow, NamespaceTranslator.Ends.of(open)));
     }
 }

@@ -4,7 +4,7 @@ package warren.agent.diagnostics.why.resolve;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.dns.ResolverFiles;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.naming.holder.HolderProblems;
@@ -90,7 +90,8 @@ public record ConnectionResolver(
     private Destinations onOtherNetwork(Target source, Service service) throws RefusedException {
         String wanted = service.name();
         String plain = NameText.plain(wanted);
-        List<Target> found = DnsQuery.isName(plain) ? targets.findQualified(plain) : List.of();
+        List<Target> found =
+                ContainerNames.isDomainName(plain) ? targets.findQualified(plain) : List.of();
         List<Connection> isolated = planner.isolated(source, found, service);
         if (isolated.isEmpty()) {
             throw service.isLocalhost()
@@ -106,7 +107,7 @@ public record ConnectionResolver(
         List<IpAddress> nodes = names.viewOf(List.of()).nodes(name);
         boolean inDns =
                 service.isFullName()
-                        && DnsQuery.isName(name)
+                        && ContainerNames.isDomainName(name)
                         && connections.stream()
                                 .allMatch(
                                         it ->

@@ -4,7 +4,7 @@ package warren.agent.diagnostics.why.resolve;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.container.ContainerNames;
 import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.names.NameView;
 import warren.agent.naming.names.Names;
@@ -127,7 +127,7 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
         String dnsName = NamedAddress.ofTitle(name);
         return new Destinations(
                 planner.connections(source, tried, service),
-                DnsQuery.isName(dnsName) ? dnsName : null,
+                ContainerNames.isDomainName(dnsName) ? dnsName : null,
                 notes);
     }
 
