@@ -14,11 +14,12 @@ import org.junit.jupiter.api.Test;
 import warren.lab.Await;
 import warren.lab.Docker;
 import warren.lab.DockerCluster;
+import warren.lab.Fixtures;
 import warren.lab.StandInImages;
 import warren.systemtest.Dist;
 import warren.systemtest.Manual;
 
-/// Two Compose projects with the same service names, under real Docker.
+/// The names of Compose services, under real Docker and Compose.
 @Tag("root")
 @Tag("long")
 @Tag("docker")
@@ -36,18 +37,48 @@ final class ComposeProjectsTest {
     }
 
     private static void awaitCaches(String... expected) {
+        awaitAddresses("one-client-1", "cache", expected);
+    }
+
+    /// @param client a container on `a`
+    private static void awaitAddresses(String client, String name, String... expected) {
         Supplier<Set<String>> found =
                 () ->
                         Set.copyOf(
                                 Manual.find(
                                         "Address: (10[.]\\S+)",
-                                        a.exec("one-client-1", "nslookup", "-type=a", "cache")
-                                                .out()));
+                                        a.exec(client, "nslookup", "-type=a", name).out()));
         Await.until(
-                "cache is " + List.of(expected),
+                name + " is " + List.of(expected),
                 Duration.ofSeconds(30),
                 () -> found.get().equals(Set.of(expected)),
                 () -> found.get().toString());
+    }
+
+    @Test
+    void aPreStartHookGetsNoRequests() {
+        String compose =
+                Fixtures.path("conda-program", "compose-5") + " -f /run/hooks.yaml -p shop";
+        String file =
+                "{services: {web: {image: busybox, command: sleep 1d, init: true, networks: [warren], %s}}, networks: {warren: {external: true}}}";
+        a.machine().write("/run/hooks.yaml", file.formatted(""));
+        b.machine().write("/run/hooks.yaml", file.formatted("pre_start: [{command: sleep 1d}]"));
+        a.machine().sh(compose + " up --detach");
+        a.machine()
+                .sh("docker run --detach --init --name visitor --network warren busybox sleep 1d");
+        b.machine().sh(compose + " up --detach >/dev/null 2>&1 &");
+        Supplier<String> hook =
+                () ->
+                        b.docker("ps", "--quiet", "--filter=label=com.docker.compose.hook")
+                                .out()
+                                .strip();
+        Await.until("the hook runs", () -> !hook.get().isEmpty());
+
+        String replica = a.address("shop-web-1", "warren");
+        awaitAddresses(
+                "visitor", "web.all.warren.internal", replica, b.address(hook.get(), "warren"));
+        awaitAddresses("visitor", "web", replica);
+        b.docker("rm", "--force", hook.get()).orFail();
     }
 
     @Test

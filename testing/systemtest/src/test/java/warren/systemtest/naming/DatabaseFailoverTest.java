@@ -41,6 +41,7 @@ final class DatabaseFailoverTest {
     private static Docker a;
     private static Docker b;
     private static WarrenNode old;
+    private static String root;
     private static String options;
 
     /// The IDs of the rows that the database has acknowledged.
@@ -58,7 +59,7 @@ final class DatabaseFailoverTest {
                         Fixtures.path("old-release", Fixtures.LAST_RELEASE));
         old.join(cluster.b);
         old.container("client", null);
-        String root = Fixtures.path("debian-root", "bookworm", "postgresql-15");
+        root = Fixtures.path("debian-root", "bookworm", "postgresql-15");
         options =
                 "--network warren --user nobody -e PATH=/usr/lib/postgresql/15/bin:/bin -e PGCONNECT_TIMEOUT=2 -v %1$s/usr:/usr:ro -v %1$s/lib:/lib:ro -v %1$s/lib64:/lib64:ro"
                         .formatted(root);
@@ -74,6 +75,30 @@ final class DatabaseFailoverTest {
                                 .formatted(name, volume, options),
                         first + SERVER)
                 .orFail();
+    }
+
+    /// Like [#runServer] for the name `db`, but as the service `db` of the project `shop`.
+    private static void composeUp(Docker host, String volume) {
+        host.machine()
+                .write(
+                        "/run/compose.yaml",
+                        """
+                services:
+                  db:
+                    image: busybox
+                    container_name: db
+                    command: [sh, -c, "%s"]
+                    user: nobody
+                    restart: unless-stopped
+                    stop_signal: SIGINT
+                    environment: [PATH=/usr/lib/postgresql/15/bin:/bin]
+                    volumes: [data:/tmp, %2$s/usr:/usr:ro, %2$s/lib:/lib:ro, %2$s/lib64:/lib64:ro]
+                    networks: [warren]
+                volumes: {data: {name: %3$s}}
+                networks: {warren: {external: true}}
+                """
+                                .formatted(SERVER.replace("\n", "\\n"), root, volume));
+        host.machine().sh("docker compose -f /run/compose.yaml -p shop up --detach");
     }
 
     private static Command.Result sql(String statement) {
@@ -124,12 +149,12 @@ final class DatabaseFailoverTest {
     @Test
     @Order(1)
     void aStrayServerGetsNoWritesWhileTheHolderReboots() {
-        runServer(a, "db", "first", "");
+        composeUp(a, "first");
         Await.until("the table exists", () -> sql("create table rows (id serial)").exit() == 0);
         awaitInserts();
 
         cluster.a.machine().reboot();
-        runServer(b, "db", "stray", "");
+        composeUp(b, "stray");
         Await.until(
                 "the stray server runs",
                 () ->
@@ -167,7 +192,7 @@ final class DatabaseFailoverTest {
         a.machine().sh("docker run --rm -v first:/tmp busybox tar -c -C /tmp pg >/run/pg.tar");
         Files.copy(a.machine().file("/run/pg.tar"), b.machine().file("/run/pg.tar"));
         b.machine().sh("docker run --rm -i -v moved:/tmp busybox tar -x -C /tmp </run/pg.tar");
-        runServer(b, "db", "moved", "");
+        composeUp(b, "moved");
         cluster.b.awaitProblem("db on b is withheld");
         cluster.b.warren("promote", "db").orFail();
         awaitInserts();

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -115,6 +117,20 @@ final class NamesTest {
         awaitAddress("late", "10.100.0.9");
         a.warren("detach", "late").orFail();
         Await.until("db finds late no more", () -> lookUp("late.warren.internal").exit() != 0);
+    }
+
+    @Test
+    void aContainerThatDisablesIpv6LosesItsAaaaRecord() {
+        Supplier<String> aaaa =
+                () ->
+                        b.inContainer("db", "dig", "+short", "AAAA", "legacy.warren.internal")
+                                .orFail()
+                                .out();
+        a.container("legacy", "10.100.0.10");
+        Await.until("it has an AAAA record", () -> aaaa.get().startsWith("fd"));
+        a.inContainer("legacy", "sysctl", "-qw", "net.ipv6.conf.all.disable_ipv6=1").orFail();
+        Await.until("it has none", Duration.ofMinutes(3), () -> aaaa.get().isEmpty(), aaaa);
+        awaitAddress("legacy", "10.100.0.10");
     }
 
     @Test
