@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.base.problem.ProblemCode;
@@ -30,7 +31,7 @@ record DnsCheck(DnsListeners listeners) {
                         .sorted(Comparator.comparing(Container::title))
                         .toList();
         List<CheckResult> results = new ArrayList<>();
-        results.add(checkAll(containers));
+        results.add(checkAll(containers, local.markers()));
         // If devices are affected, Names.problems reports that as a failure.
         String impact =
                 listeners.servesDevices()
@@ -42,7 +43,7 @@ record DnsCheck(DnsListeners listeners) {
         return results;
     }
 
-    private CheckResult checkAll(List<Container> containers) {
+    private CheckResult checkAll(List<Container> containers, OwnMarkers markers) {
         List<String> problems = listeners.problems();
         if (!problems.isEmpty()) {
             return CheckResult.failed(ABOUT, notListening(problems.getFirst()));
@@ -51,7 +52,7 @@ record DnsCheck(DnsListeners listeners) {
             return CheckResult.inconclusive(ABOUT, "not tested: this node has no containers");
         }
         for (Container container : containers) {
-            Diagnosis problem = check(container);
+            Diagnosis problem = check(container, markers.withheldFrom(container.address()));
             if (problem != null) {
                 return CheckResult.failed(ABOUT, problem);
             }
@@ -59,13 +60,15 @@ record DnsCheck(DnsListeners listeners) {
         return CheckResult.passed(ABOUT, "every container resolves its own name, over UDP and TCP");
     }
 
-    /// Looks up the container's own name under our domain, which no other resolver knows.
-    private @Nullable Diagnosis check(Container container) {
+    /// Looks up the container's own name under our domain, which no other resolver knows. A
+    /// container
+    /// whose names may lead nowhere looks up the domain itself.
+    private @Nullable Diagnosis check(Container container, Set<String> withheld) {
         if (container.isUnnamed()) {
             return unnamed(container.address());
         }
         String own = NamedAddress.ofTitle(container.title()) + "." + Names.DOMAIN;
-        boolean hasName = ContainerNames.isDomainName(own);
+        boolean hasName = ContainerNames.isDomainName(own) && withheld.isEmpty();
         String name = hasName ? own : Names.DOMAIN;
         for (boolean tcp : new boolean[] {false, true}) {
             try {
