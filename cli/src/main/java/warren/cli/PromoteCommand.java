@@ -13,10 +13,10 @@ final class PromoteCommand {
             Option.valued(
                     "--project",
                     "NAME",
-                    "Compose project whose service it replaces, if several have one");
+                    "Compose project whose clients it takes, if others use the name");
 
     private static final Option ALL_CLIENTS =
-            Option.flag("--all-clients", "also take the clients outside those projects");
+            Option.flag("--all-clients", "also take the clients outside that project");
 
     static final Subcommand COMMAND =
             new Subcommand(

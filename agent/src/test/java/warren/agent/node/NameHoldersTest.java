@@ -39,6 +39,8 @@ import warren.control.AttachRequest;
 import warren.control.DataAttachRequest;
 import warren.control.DetachRequest;
 import warren.control.Diagnosis;
+import warren.control.JoinRequest;
+import warren.control.LeaveRequest;
 import warren.control.NodeRequest;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
@@ -225,7 +227,7 @@ class NameHoldersTest {
     void promotingOnTheWrongNodeNamesTheRightOne() throws IOException {
         startTwo();
         RefusedException refused = assertThrows(RefusedException.class, () -> c.promote("db"));
-        assertEquals("run the command on b", refused.problem().remedy());
+        assertEquals("run the command on b", refused.problem().remedies().getFirst().text());
     }
 
     @Test
@@ -407,6 +409,109 @@ class NameHoldersTest {
         c.docker.remove("standby");
         hosts.pass(3);
         assertLeadsTo("db");
+    }
+
+    @Test
+    void aPromotedStandbyIsHiddenFromAnotherProjectWhoseDatabaseIsOnItsNode() throws IOException {
+        a.up("shop-db-1", true);
+        hosts.pass(2);
+        IpAddress staging = b.up("staging-db-1", true);
+        IpAddress standby = b.runWithData("standby", "db");
+        IpAddress web = c.up("shop-web-1", false);
+        IpAddress stagingWeb = c.up("staging-web-1", false);
+        hosts.pass(3);
+        b.agent.daemon().call(Routes.PROMOTE, new PromoteRequest("standby", "shop", false));
+        hosts.pass(3);
+        assertEquals(Set.of(standby), c.resolve(web, "db"));
+        assertEquals(Set.of(staging), c.resolve(stagingWeb, "db"));
+        assertLeadsTo("db", standby);
+
+        b.docker.stop("staging-db-1");
+        hosts.pass(2);
+        assertEquals(Set.of(), c.resolve(stagingWeb, "db"));
+        assertThrows(
+                RefusedException.class,
+                () ->
+                        a.agent
+                                .daemon()
+                                .call(Routes.PROMOTE, new PromoteRequest("db", "staging", false)));
+    }
+
+    @Test
+    void aProjectNeverReachesADatabaseOutsideComposeInPlaceOfItsOwn() throws IOException {
+        IpAddress production = a.runWithData("db");
+        hosts.pass(2);
+        IpAddress staging = b.up("staging-db-1", true);
+        IpAddress stagingWeb = c.up("staging-web-1", false);
+        IpAddress temporary = a.up("dev-db-1", false);
+        IpAddress devWeb = c.up("dev-web-1", false);
+        hosts.pass(3);
+        assertEquals(Set.of(), c.resolve(stagingWeb, "db"));
+        assertEquals(Set.of(temporary), c.resolve(devWeb, "db"));
+        assertTrue(c.why("staging-web-1", "db").contains("warren promote staging-db-1"));
+        a.docker.remove("dev-db-1");
+
+        String advice =
+                assertThrows(RefusedException.class, () -> b.promote("db")).problem().remedy();
+        assertTrue(advice.contains("--project") && advice.contains("--all-clients"), advice);
+        b.agent.daemon().call(Routes.PROMOTE, new PromoteRequest("db", "staging", false));
+        hosts.pass(3);
+        assertEquals(Set.of(staging), c.resolve(stagingWeb, "db"));
+        assertLeadsTo("db", production);
+        assertEquals(List.of(), a.problems(ProblemCode.NAME_WITHHELD));
+
+        IpAddress standby = c.runWithData("standby", "db");
+        hosts.pass(3);
+        assertThrows(RefusedException.class, () -> c.promote("standby"));
+        c.agent.daemon().call(Routes.PROMOTE, new PromoteRequest("standby", null, true));
+        hosts.pass(3);
+        assertEquals(Set.of(staging), c.resolve(stagingWeb, "db"));
+        b.agent.daemon().call(Routes.PROMOTE, new PromoteRequest("db", null, false));
+        b.docker.remove("staging-db-1");
+        hosts.pass(3);
+        assertLeadsTo("db", standby);
+    }
+
+    @Test
+    void aComposeServiceReplacesADatabaseOutsideComposeForAllClients() throws IOException {
+        a.runWithData("db");
+        hosts.pass(2);
+        IpAddress successor = b.up("shop-db-1", true);
+        hosts.pass(3);
+        b.agent.daemon().call(Routes.PROMOTE, new PromoteRequest("db", null, true));
+        hosts.pass(3);
+        assertLeadsTo("db", successor);
+    }
+
+    @Test
+    void aWithheldSetStaysWithheldInANewMembership() throws IOException {
+        attach(a);
+        hosts.pass(2);
+        attach(b);
+        hosts.pass(3);
+        b.promote("db");
+        hosts.pass(3);
+        for (DockerHost host : List.of(a, b)) {
+            host.agent.daemon().call(Routes.LEAVE, new LeaveRequest(true));
+        }
+        IpAddress current = null;
+        for (DockerHost host : List.of(a, b)) {
+            String token = c.agent.daemon().call(Routes.TOKEN).token();
+            host.agent.join(new JoinRequest(token, host.toString(), List.of(), false, null, null));
+            hosts.agents.pass(Duration.ofSeconds(10));
+            current = attach(host);
+            hosts.agents.pass(Duration.ofSeconds(5));
+        }
+        assertLeadsTo("db", current);
+    }
+
+    @Test
+    void doctorAcceptsAContainerWhoseNameLeadsNowhere() throws IOException {
+        startTwo();
+        a.docker.stop("db");
+        hosts.pass(2);
+        String report = b.agent.daemon().call(Routes.DOCTOR).jsonText();
+        assertTrue(report.contains("over UDP and TCP"), report);
     }
 
     @Test

@@ -349,7 +349,6 @@ public record NodeFiles(StateDirectory directory) {
                         DEVICE_ENDPOINTS,
                         RULES,
                         GRANTS,
-                        NAME_CLAIMS,
                         COMPOSE_SERVICES,
                         INVITATIONS,
                         INVITATION_DIALS,

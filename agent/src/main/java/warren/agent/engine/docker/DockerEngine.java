@@ -149,7 +149,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
                 () -> {
                     networks.removeAll();
                     files.enableDocker(false);
-                    attachments.setContents(EngineContents.EMPTY);
+                    attachments.setContents(EngineContents.DISABLED);
                     for (String key : DockerWatch.held(attachments)) {
                         attachments.release(key);
                     }

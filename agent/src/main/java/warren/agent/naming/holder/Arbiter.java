@@ -163,7 +163,10 @@ final class Arbiter {
                                 && active.contains(slot.network())
                                 && !isOfStoppedMember(name, running, contents);
             } else if (DataSet.isDocker(slot.set())) {
-                isLost = contents.isComplete() && isGone(name, contents);
+                isLost =
+                        contents.isComplete()
+                                && isGone(name, contents)
+                                && (contents.isEnabled() || !name.isWithheld());
             } else {
                 unreported.add(slot.set());
                 isLost = unreported.size() > MAX_UNREPORTED;
@@ -228,7 +231,7 @@ final class Arbiter {
                         .noneMatch(
                                 it ->
                                         it.claim().isLive()
-                                                && it.competesWith(claim.scope())
+                                                && it.competesWith(released)
                                                 && released.outranks(it));
     }
 
@@ -280,7 +283,16 @@ final class Arbiter {
     void promote(Succession step, ClusterClaims cluster) {
         Slot slot = step.name().slot();
         long priority = above(slot, cluster, clock.instant().getEpochSecond());
-        put(step.name().with(claim(slot, step.scope(), step.kind(), priority)));
+        put(
+                step.name()
+                        .with(
+                                new NameClaim(
+                                        NameClaim.key(slot.name()),
+                                        slot.network(),
+                                        step.scope(),
+                                        step.kind(),
+                                        priority,
+                                        step.isSeparate())));
         withheldNanos.remove(slot);
     }
 
@@ -318,7 +330,8 @@ final class Arbiter {
     }
 
     private static NameClaim claim(Slot slot, ServiceId scope, Kind kind, long priority) {
-        return new NameClaim(NameClaim.key(slot.name()), slot.network(), scope, kind, priority);
+        return new NameClaim(
+                NameClaim.key(slot.name()), slot.network(), scope, kind, priority, false);
     }
 
     private void put(OwnName name) {

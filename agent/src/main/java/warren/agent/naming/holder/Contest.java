@@ -17,9 +17,13 @@ public record Contest(List<Entry> entries) {
                     || (byPriority == 0 && !claim.isInherited() && node.compareTo(other.node) < 0);
         }
 
-        /// Whether this claim and a claim with that scope cannot both hold the name.
-        public boolean competesWith(ServiceId scope) {
-            return !claim.scope().isNamesakeOf(scope);
+        boolean competesWith(ServiceId scope) {
+            return claim.competesWith(scope);
+        }
+
+        /// Whether the two claims cannot both hold the name.
+        boolean competesWith(Entry other) {
+            return competesWith(other.claim.scope()) && other.competesWith(claim.scope());
         }
     }
 
@@ -28,8 +32,7 @@ public record Contest(List<Entry> entries) {
     }
 
     boolean isBeaten(Entry entry) {
-        return entries.stream()
-                .anyMatch(it -> it.competesWith(entry.claim.scope()) && it.outranks(entry));
+        return entries.stream().anyMatch(it -> it.competesWith(entry) && it.outranks(entry));
     }
 
     /// The claims that hold the name, for all clients or for one project.
@@ -44,7 +47,7 @@ public record Contest(List<Entry> entries) {
 
     /// The holders of other projects that have the same service.
     List<Entry> namesakes(ServiceId scope) {
-        return holders().stream().filter(it -> !it.competesWith(scope)).toList();
+        return holders().stream().filter(it -> it.claim.scope().isNamesakeOf(scope)).toList();
     }
 
     /// Whether a holder must leave the clients outside its project to another project. If two
@@ -63,7 +66,9 @@ public record Contest(List<Entry> entries) {
     /// The claims to whose containers the name leads.
     ///
     /// @param project the hash of the client's Compose project; empty if it has none
-    /// @param service that project's service with this name; [ServiceId#NONE] if it has none
+    /// @param service that project's service with this name; [ServiceId#NONE] if it has none. A
+    /// project
+    /// with such a service never reaches data outside the project
     public List<Entry> holdersFor(String project, ServiceId service) {
         List<Entry> holders = holders();
         List<Entry> own =
@@ -73,17 +78,15 @@ public record Contest(List<Entry> entries) {
                                         !project.isEmpty()
                                                 && it.claim.scope().project().equals(project))
                         .toList();
-        return own.isEmpty()
-                ? holders.stream()
-                        .filter(it -> !isConfined(it) && it.competesWith(service))
-                        .toList()
+        return own.isEmpty() && service.equals(ServiceId.NONE)
+                ? holders.stream().filter(it -> !isConfined(it)).toList()
                 : own;
     }
 
     /// Whether the name leads to a container that publishes it. The container's node withdraws a
     /// name that it has lost, but only once that node runs and has heard of the winner.
     ///
-    /// @param service the container's Compose service
+    /// @param service the Compose service for which the container has the name
     /// @param makesClaims false if the container's node is on 0.3.0
     /// @param holders the result of [#holdersFor] for the client
     public boolean leadsTo(
@@ -100,6 +103,12 @@ public record Contest(List<Entry> entries) {
                                                 && it.competesWith(service))
                         .toList();
         List<Entry> exact = onNode.stream().filter(it -> it.claim.scope().equals(service)).toList();
-        return onNode.isEmpty() || !Collections.disjoint(exact.isEmpty() ? onNode : exact, holders);
+        if (!exact.isEmpty()) {
+            return !Collections.disjoint(exact, holders);
+        }
+        // Without a claim, a service with this name keeps no data. Any other container may belong
+        // to any of its node's claims.
+        return onNode.stream()
+                .allMatch(it -> it.claim.isForNameOf(service) || holders.contains(it));
     }
 }

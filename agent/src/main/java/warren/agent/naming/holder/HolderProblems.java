@@ -36,9 +36,9 @@ public final class HolderProblems {
         }
         if (!holder.isRunning) {
             return problem.because(
-                            "a stopped container on %s holds the name, and %s keeps other data"
+                            "a container on %s holds the name but is not running, and %s keeps other data"
                                     .formatted(holder.node, container))
-                    .fix("start that container on " + holder.node)
+                    .fix("start that container on " + holder.node + ", if it still exists")
                     .fix(
                             "if %s has the current data, promote it on %s"
                                     .formatted(container, node),
@@ -113,29 +113,56 @@ public final class HolderProblems {
                 .fix("otherwise, promote the container of the right project on its node");
     }
 
-    static Diagnosis ambiguousProject(String container, String name) {
-        return Diagnosis.of("several Compose projects keep data under the name " + name)
+    /// @param outsideCompose whether the container may also replace a set outside those projects
+    static Diagnosis ambiguousProject(String container, String name, boolean outsideCompose) {
+        Diagnosis problem =
+                Diagnosis.of("several databases have the name " + name)
+                        .fix(
+                                "name the Compose project whose data " + container + " has",
+                                promote(container) + " --project PROJECT");
+        return outsideCompose
+                ? problem.fix(
+                        "if it has the data of the container outside Compose, take that container's clients",
+                        promote(container) + " --all-clients")
+                : problem;
+    }
+
+    static Diagnosis heldOutsideCompose(String container, String name) {
+        return Diagnosis.of("a container outside Compose holds the name " + name)
                 .fix(
-                        "name the project whose data " + container + " has",
-                        promote(container) + " --project PROJECT");
+                        "if "
+                                + container
+                                + " is an unrelated database, give it only its own project's clients",
+                        promote(container) + " --project PROJECT")
+                .fix(
+                        "if it replaces that container, give it all clients",
+                        promote(container) + " --all-clients");
+    }
+
+    static Diagnosis wrongProject(String container, String project) {
+        return Diagnosis.of(
+                        container + " cannot take the place of a service of the project " + project)
+                .because("it is a service of another Compose project")
+                .fix("leave out `--project`, or promote a container of " + project);
     }
 
     /// @param nodes the other nodes on which the name is withheld from a container
     public static Diagnosis nothingToPromote(String wanted, List<String> nodes) {
         Diagnosis problem =
                 Diagnosis.of("no container on this node keeps data under the name " + wanted);
-        return nodes.isEmpty()
-                ? problem.fix(
-                                "start the container on a Warren network, and run the command on its node")
-                        .fix(
-                                "if the container has no volume, give it the label or option "
-                                        + DataSet.OPTION
-                                        + "=false")
-                : problem.fix("run the command on " + NameList.of(nodes, SHOWN));
+        String elsewhere =
+                nodes.isEmpty()
+                        ? "give the name of a container that has run on a Warren network, and run the command on its node"
+                        : "run the command on " + NameList.of(nodes, SHOWN);
+        return problem.fix(elsewhere)
+                .fix(
+                        "if the container is on this node but has no Docker volume, give it the option "
+                                + DataSet.OPTION
+                                + "=false");
     }
 
     private static String replicas() {
-        return "if the containers are replicas that synchronise their data, recreate all of them with the label "
+        return "if the containers are replicas that synchronise their data, recreate all of them with the label or option "
                 + DataSet.OPTION
                 + "=true";
     }

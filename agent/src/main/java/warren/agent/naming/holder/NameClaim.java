@@ -10,14 +10,18 @@ import warren.control.text.NameHash;
 
 /// A set of data's claim to a name, as other nodes see it. Immutable.
 ///
-/// Gossip carries the claim as the name `KEY-NETWORK-KINDPRIORITY[-SCOPE].h.w.invalid`.
+/// Gossip carries the claim as the name `KEY-NETWORK-KINDPRIORITY[-SCOPE[-s]].h.w.invalid`.
 ///
 /// @param key see [#key(String)]
 /// @param network the number of the network
 /// @param scope the Compose service for which the set holds the name, as [ServiceId#hashed] returns
 /// it. The same service of another project may hold the name too
 /// @param priority the higher one wins; see [Arbiter]
-public record NameClaim(String key, int network, ServiceId scope, Kind kind, long priority) {
+/// @param isSeparate whether the claim competes only within its project, and so leaves the name to
+/// a
+/// set outside Compose too
+public record NameClaim(
+        String key, int network, ServiceId scope, Kind kind, long priority, boolean isSeparate) {
     /// The priority of the containers that ran when their node was upgraded from 0.3.0. These
     /// claims do not compete with each other.
     public static final long INHERITED = 0;
@@ -32,7 +36,7 @@ public record NameClaim(String key, int network, ServiceId scope, Kind kind, lon
 
     private static final Pattern MARKER =
             Pattern.compile(
-                    "([0-9a-f]{12})-([0-9]{1,5})-([apr])([0-9a-z]{1,7})(?:-([0-9a-f]{8})([0-9a-f]{8}))?"
+                    "([0-9a-f]{12})-([0-9]{1,5})-([apr])([0-9a-z]{1,7})(?:-([0-9a-f]{8})([0-9a-f]{8})(-s)?)?"
                             + Pattern.quote(SUFFIX));
 
     public enum Kind {
@@ -57,7 +61,10 @@ public record NameClaim(String key, int network, ServiceId scope, Kind kind, lon
     }
 
     public String encode() {
-        String service = scope.equals(ServiceId.NONE) ? "" : "-" + scope.project() + scope.name();
+        String service =
+                scope.equals(ServiceId.NONE)
+                        ? ""
+                        : "-" + scope.project() + scope.name() + (isSeparate ? "-s" : "");
         return key
                 + "-"
                 + network
@@ -91,7 +98,8 @@ public record NameClaim(String key, int network, ServiceId scope, Kind kind, lon
                         .filter(it -> it.letter == parts.group(3).charAt(0))
                         .findFirst()
                         .orElseThrow(),
-                Math.min(Long.parseLong(parts.group(4), RADIX) - OFFSET, MAX_PRIORITY));
+                Math.min(Long.parseLong(parts.group(4), RADIX) - OFFSET, MAX_PRIORITY),
+                parts.group(7) != null);
     }
 
     public boolean isLive() {
@@ -102,7 +110,18 @@ public record NameClaim(String key, int network, ServiceId scope, Kind kind, lon
         return priority == INHERITED;
     }
 
+    /// Whether this claim keeps a set with that scope from the name.
+    public boolean competesWith(ServiceId other) {
+        return isSeparate ? scope.project().equals(other.project()) : !scope.isNamesakeOf(other);
+    }
+
+    /// Whether the name is that of a Compose service.
+    boolean isForNameOf(ServiceId service) {
+        return !service.equals(ServiceId.NONE)
+                && key.startsWith(service.name()); // both are hashes of a name
+    }
+
     NameClaim as(Kind next) {
-        return new NameClaim(key, network, scope, next, priority);
+        return new NameClaim(key, network, scope, next, priority, isSeparate);
     }
 }

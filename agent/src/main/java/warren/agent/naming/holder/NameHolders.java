@@ -22,6 +22,7 @@ import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.feature.NodeCore;
+import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.PromoteRequest;
 import warren.control.RefusedException;
@@ -151,20 +152,44 @@ public final class NameHolders {
         Map<IpAddress, Set<String>> all = new HashMap<>();
         for (Container container : containers) {
             DataSet data = container.names().data();
-            int network = overlay.around(container.address()).number();
-            for (String name :
-                    data.exists() ? Candidate.contestedNames(container) : List.<String>of()) {
-                OwnName own = arbiter.get(new OwnName.Slot(data.id(), network, name));
+            for (OwnName.Slot slot : slots(container)) {
+                OwnName own = arbiter.get(slot);
                 // An inherited container has run since before the agent, so its names are published
                 // already.
                 if (own == null
                         || !own.isHeld()
                         || !(mayPublish || data.isInherited() || promoted.contains(data.id()))) {
-                    all.computeIfAbsent(container.address(), _ -> new TreeSet<>()).add(name);
+                    all.computeIfAbsent(container.address(), _ -> new TreeSet<>()).add(slot.name());
                 }
             }
         }
         return all;
+    }
+
+    /// The claims that a running container holds for another Compose service than its own, as a
+    /// promoted standby does. Other nodes could not tell them from the node's other claims.
+    public List<NamedAddress> adoptions() {
+        List<NamedAddress> all = new ArrayList<>();
+        for (Container container : containers) {
+            for (OwnName.Slot slot : slots(container)) {
+                OwnName own = arbiter.get(slot);
+                NameClaim claim = own == null ? null : own.claim();
+                if (own != null && claim != null && !claim.scope().equals(own.service())) {
+                    all.add(new NamedAddress(claim.encode(), container.address()));
+                }
+            }
+        }
+        return all;
+    }
+
+    private List<OwnName.Slot> slots(Container container) {
+        DataSet data = container.names().data();
+        int network = overlay.around(container.address()).number();
+        return data.exists()
+                ? Candidate.contestedNames(container).stream()
+                        .map(it -> new OwnName.Slot(data.id(), network, it))
+                        .toList()
+                : List.of();
     }
 
     /// The decided names of this node's sets, without those of removed sets.
@@ -199,6 +224,14 @@ public final class NameHolders {
                             arbiter.contest(slot, cluster),
                             cluster.ofForgotten(slot.name(), slot.network()),
                             request));
+        }
+        String project = request.project();
+        List<String> projects =
+                steps.stream().map(it -> it.scope().project()).filter(it -> !it.isEmpty()).toList();
+        if (project != null
+                && !projects.isEmpty()
+                && !projects.contains(ServiceId.hash(NamedAddress.ofTitle(project)))) {
+            throw HolderProblems.wrongProject(set.getFirst().container(), project).refusal();
         }
         return steps;
     }

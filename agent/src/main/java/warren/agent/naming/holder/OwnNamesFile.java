@@ -17,7 +17,9 @@ import warren.cluster.node.NodeId;
 final class OwnNamesFile {
     private OwnNamesFile() {}
 
-    /// @param self tells this node's file from one that `leave` of version 0.3.0 has left behind
+    /// The file outlasts `warren leave`. The claims of an earlier membership are void, but its
+    /// withheld
+    /// sets stay withheld, because their data may be outdated.
     static StateFile<List<OwnName>> in(StateDirectory directory, NodeId self) {
         return new StateFile<>(
                 directory,
@@ -31,13 +33,14 @@ final class OwnNamesFile {
     static List<OwnName> parse(byte[] file, NodeId self) {
         return StateFile.parseJson(
                 file,
-                all ->
-                        all.required("node").stringValue().equals(self.toString())
-                                ? all.required("names")
-                                        .valueStream()
-                                        .map(OwnNamesFile::name)
-                                        .toList()
-                                : List.of());
+                all -> {
+                    boolean isOwn = all.required("node").stringValue().equals(self.toString());
+                    return all.required("names")
+                            .valueStream()
+                            .map(OwnNamesFile::name)
+                            .filter(it -> isOwn || it.isWithheld())
+                            .toList();
+                });
     }
 
     private static OwnName name(JsonNode tree) {

@@ -4,7 +4,6 @@ package warren.agent.naming.holder;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.ServiceId;
 import warren.cluster.node.NamedAddress;
 import warren.control.PromoteRequest;
@@ -16,27 +15,67 @@ import warren.control.RefusedException;
 /// keeps the name
 /// @param kind changes only at the operator's request, so that the command never redirects the
 /// clients of another project by itself
+/// @param isSeparate see [NameClaim#isSeparate]
 /// @param displaced the claims that lose
 public record Succession(
-        OwnName name, ServiceId scope, NameClaim.Kind kind, List<Contest.Entry> displaced) {
+        OwnName name,
+        ServiceId scope,
+        NameClaim.Kind kind,
+        boolean isSeparate,
+        List<Contest.Entry> displaced) {
 
     /// @param others the claims of the other sets on listed nodes
     /// @param forgotten the claims of forgotten nodes
-    /// @throws RefusedException if the set could take the place of several projects' services
+    /// @throws RefusedException if the request does not say whose clients the set should take
     static Succession of(
             OwnName name, Contest others, List<Contest.Entry> forgotten, PromoteRequest request)
             throws RefusedException {
         NameClaim held = name.claim();
-        ServiceId scope =
-                held == null ? scope(name, others, forgotten, request.project()) : held.scope();
-        List<Contest.Entry> displaced = others.rivals(scope);
+        ServiceId scope = held == null ? scope(name, others, forgotten, request) : held.scope();
+        List<Contest.Entry> rivals = others.rivals(scope);
+        if (!request.allClients()
+                && (held == null
+                        ? staysSeparate(name, scope, rivals, request)
+                        : held.isSeparate())) {
+            return new Succession(
+                    name,
+                    scope,
+                    NameClaim.Kind.PROJECT,
+                    true,
+                    rivals.stream()
+                            .filter(it -> it.claim().scope().project().equals(scope.project()))
+                            .toList());
+        }
         boolean forAll =
                 held == null ? takesAllClients(scope, others) : held.kind() == NameClaim.Kind.ALL;
         return new Succession(
                 name,
                 scope,
                 forAll || request.allClients() ? NameClaim.Kind.ALL : NameClaim.Kind.PROJECT,
-                displaced);
+                false,
+                rivals);
+    }
+
+    /// A Compose service may be the successor of a holder outside Compose, or an unrelated database
+    /// with the same name. Only the operator knows which.
+    private static boolean staysSeparate(
+            OwnName name, ServiceId scope, List<Contest.Entry> rivals, PromoteRequest request)
+            throws RefusedException {
+        if (rivals.stream().anyMatch(it -> it.claim().isSeparate())) {
+            return true;
+        }
+        if (scope.equals(ServiceId.NONE)
+                || rivals.stream().noneMatch(it -> it.claim().scope().equals(ServiceId.NONE))) {
+            return false;
+        }
+        if (request.project() == null && isServiceName(name)) {
+            throw HolderProblems.heldOutsideCompose(name.container(), name.slot().name()).refusal();
+        }
+        return request.project() != null;
+    }
+
+    private static boolean isServiceName(OwnName name) {
+        return name.service().name().equals(ServiceId.hash(name.slot().name()));
     }
 
     /// A successor gets the clients of the sets that it displaces. Without such sets, it gets all
@@ -49,18 +88,21 @@ public record Succession(
     }
 
     private static ServiceId scope(
-            OwnName name, Contest others, List<Contest.Entry> forgotten, @Nullable String project)
+            OwnName name, Contest others, List<Contest.Entry> forgotten, PromoteRequest request)
             throws RefusedException {
         ServiceId own = name.service();
+        String project = request.project();
+        boolean skipsSeparate = project == null && request.allClients();
         List<NameClaim> services =
                 Stream.concat(others.holders().stream(), forgotten.stream())
                         .map(Contest.Entry::claim)
+                        .filter(it -> !(skipsSeparate && it.isSeparate()))
                         .filter(
                                 it ->
                                         !it.scope().equals(ServiceId.NONE)
                                                 && !own.isNamesakeOf(it.scope()))
                         .toList();
-        if (services.isEmpty() || own.name().equals(ServiceId.hash(name.slot().name()))) {
+        if (services.isEmpty() || isServiceName(name)) {
             return own;
         }
         String wanted =
@@ -79,7 +121,11 @@ public record Succession(
                 .allMatch(it -> it.scope().equals(first) && it.kind() == NameClaim.Kind.ALL)) {
             return first;
         }
-        throw HolderProblems.ambiguousProject(name.container(), name.slot().name()).refusal();
+        throw HolderProblems.ambiguousProject(
+                        name.container(),
+                        name.slot().name(),
+                        services.stream().allMatch(NameClaim::isSeparate))
+                .refusal();
     }
 
     /// Whether any client gets another answer afterwards.

@@ -38,7 +38,9 @@ final class ClaimIndex {
     }
 
     static Stream<NameClaim> claimsIn(List<NamedAddress> published) {
-        return published.stream().flatMap(it -> Stream.ofNullable(NameClaim.parse(it.name())));
+        return published.stream()
+                .filter(it -> it.address().equals(NameEncoding.NOWHERE))
+                .flatMap(it -> Stream.ofNullable(NameClaim.parse(it.name())));
     }
 
     /// The claims to a name, by the number of their network.

@@ -56,6 +56,7 @@ record LocalNames(
         Map<String, Long> unnamed = new HashMap<>();
         Set<IpAddress> awaited = new HashSet<>();
         List<NamedAddress> names = new ArrayList<>(unaddressed(nextMarkers.claims()));
+        names.addAll(nextMarkers.adoptions());
         for (Container container : attached) {
             byAddress.put(container.address(), container);
             if (!container.isUnnamed()) {

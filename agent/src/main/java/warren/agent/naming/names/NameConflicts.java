@@ -55,7 +55,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
                 continue;
             }
             for (PublishedContainer other : table.withheld(name, it -> it.number() == network)) {
-                if (!isLocal(other) && !claim.scope().isNamesakeOf(other.service())) {
+                if (!isLocal(other) && claim.competesWith(other.service())) {
                     add(
                             withheld,
                             new Withheld(

@@ -98,7 +98,8 @@ public final class NamePublisher implements Feature {
                                         Container::address,
                                         it -> Set.copyOf(it.names().dnsNames())));
         var markers =
-                new OwnMarkers(List.of(), List.copyOf(services.markers()), undecided, Set.of());
+                new OwnMarkers(
+                        List.of(), List.of(), List.copyOf(services.markers()), undecided, Set.of());
         local =
                 local.next(
                         now.cluster().network(),
@@ -128,7 +129,8 @@ public final class NamePublisher implements Feature {
         List<String> others =
                 Stream.concat(holders.markers(false).stream(), services.markers().stream())
                         .toList();
-        return new OwnMarkers(holders.markers(true), others, holders.withheld(), ipv4Only);
+        return new OwnMarkers(
+                holders.markers(true), holders.adoptions(), others, holders.withheld(), ipv4Only);
     }
 
     private void publish(NetworkMap now, List<Container> containers, OwnMarkers markers) {

@@ -56,6 +56,11 @@ final class NameTable {
             return services.computeIfAbsent(address, it -> at(it).service());
         }
 
+        /// The service for which a container has a name.
+        ServiceId serviceOf(IpAddress address, String name) {
+            return Objects.requireNonNullElse(at(address).adoptedService(name), serviceOf(address));
+        }
+
         PublishedContainer at(IpAddress address) {
             if (containers == null) {
                 containers = PublishedContainer.decode(published);
@@ -207,7 +212,7 @@ final class NameTable {
                                     networkOf(it) == network
                                             && !contest.leadsTo(
                                                     it.node.id,
-                                                    it.service(),
+                                                    it.node.serviceOf(it.address, name),
                                                     makesClaims(it.node.id),
                                                     holders));
                 });
@@ -248,7 +253,7 @@ final class NameTable {
                 && owner != null
                 && !contest.leadsTo(
                         owner.id,
-                        owner.serviceOf(address),
+                        owner.serviceOf(address, name),
                         makesClaims(owner.id),
                         contest.holders());
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.container.Share;
+import warren.agent.naming.holder.NameClaim;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
 
@@ -104,6 +105,16 @@ public record PublishedContainer(IpAddress address, List<String> names) {
     /// The hashes of the Compose project and service.
     ServiceId service() {
         return ServiceMarker.read(names);
+    }
+
+    /// The Compose service whose place the container has taken for a name; null if there is none.
+    @Nullable ServiceId adoptedService(String name) {
+        return names.stream()
+                .flatMap(it -> Stream.ofNullable(NameClaim.parse(it)))
+                .filter(it -> it.key().equals(NameClaim.key(name)))
+                .map(NameClaim::scope)
+                .findFirst()
+                .orElse(null);
     }
 
     /// Which of the names is the Compose service; null if none is.

@@ -24,8 +24,9 @@ class NameClaimFuzzTest {
                         12,
                         ServiceId.hashed("one", "cache"),
                         NameClaim.Kind.PROJECT,
-                        -1_800_000_000L);
-        assertEquals("7bdc25d1694e-12-peyh86ww-7692c3ad5e1ecee0.h.w.invalid", claim.encode());
+                        -1_800_000_000L,
+                        true);
+        assertEquals("7bdc25d1694e-12-peyh86ww-7692c3ad5e1ecee0-s.h.w.invalid", claim.encode());
         assertEquals(claim, NameClaim.parse(claim.encode()));
     }
 

@@ -152,7 +152,7 @@ class ResolverTest implements Resolver.Directory {
                         there,
                         List.of(),
                         new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
-                        new OwnMarkers(List.of(), reserved, Map.of(), Set.of()),
+                        new OwnMarkers(List.of(), List.of(), reserved, Map.of(), Set.of()),
                         0);
         NetworkMap map = TestMaps.of(self, member);
         NameTable table = new NameTable(map);

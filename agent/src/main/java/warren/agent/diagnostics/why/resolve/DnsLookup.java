@@ -58,7 +58,7 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
             return Diagnosis.of(
                             "%s can reach only its own Compose project's service %s, which is not running"
                                     .formatted(source.name(), base))
-                    .because("another project's service has the same name")
+                    .because("a container outside that project has the same name")
                     .fix("start the service in the project of " + source.name())
                     .fix(
                             "if the project should use the other service, remove its own containers of "
@@ -72,10 +72,12 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
                         "no running container holds the name %s for %s"
                                 .formatted(base, source.name()))
                 .because(
-                        hidden
-                                + " has lost the name, or has it only within its own Compose project")
+                        "these containers have lost the name, or have it only within their own Compose project: "
+                                + hidden)
                 .fix("start the container that is meant to hold the name")
-                .fix("to reach " + hidden + " instead, use that container's own name");
+                .fix(
+                        "if one of those containers should hold it, run `warren promote CONTAINER --all-clients` on its node")
+                .fix("otherwise, use the container's own name");
     }
 
     private String titles(List<IpAddress> addresses, String name) {
