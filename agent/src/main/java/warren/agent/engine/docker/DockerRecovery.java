@@ -60,7 +60,8 @@ final class DockerRecovery {
         leaked.addAll(addresses.due(held, listed, nowNanos));
         for (String key : held) {
             boolean old = !hasRun && inherited.contains(key) && !listed.contains(key);
-            if (old && !attachments.isAttached(key)) {
+            // Docker has listed a named container before, so that container is gone.
+            if (old && (!starting.contains(key) || !attachments.isAttached(key))) {
                 leaked.add(key);
             }
         }
