@@ -292,6 +292,7 @@ class NameHoldersTest {
         hosts.pass(28);
         assertEquals(Set.of(), a.resolve("db"));
         assertEquals(Set.of(web), a.resolve("web"));
+        assertTrue(a.why("shop-web-1", "db").contains("waits up to 30 s for a peer"));
         hosts.pass(4);
         assertEquals(Set.of(a.docker.address("db")), a.resolve("db"));
 
@@ -503,6 +504,96 @@ class NameHoldersTest {
             hosts.agents.pass(Duration.ofSeconds(5));
         }
         assertLeadsTo("db", current);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecreatedStandbyKeepsItsPlaceInItsProject(boolean primaryRemains) throws IOException {
+        IpAddress staging = a.up("staging-db-1", true);
+        hosts.pass(2);
+        a.up("shop-db-1", true);
+        b.runWithData("standby", "db");
+        IpAddress web = c.up("shop-web-1", false);
+        IpAddress stagingWeb = c.up("staging-web-1", false);
+        hosts.pass(3);
+        b.agent.daemon().call(Routes.PROMOTE, new PromoteRequest("standby", "shop", false));
+        hosts.pass(3);
+        if (!primaryRemains) {
+            a.docker.remove("shop-db-1");
+        }
+        b.docker.remove("standby");
+        hosts.pass(5);
+        b.restartAgent(hosts.agents);
+        hosts.pass(10);
+        IpAddress standby = b.runWithData("standby", "db");
+        hosts.pass(3);
+        assertEquals(Set.of(standby), c.resolve(web, "db"));
+        assertEquals(Set.of(staging), c.resolve(stagingWeb, "db"));
+        assertLeadsTo("db", staging);
+    }
+
+    @Test
+    void aHolderOutsideComposeCanTakeThePlaceOfAProjectsService() throws IOException {
+        IpAddress holder = a.runWithData("db");
+        hosts.pass(2);
+        b.up("shop-db-1", true);
+        IpAddress web = c.up("shop-web-1", false);
+        hosts.pass(3);
+        assertTrue(
+                a.agent
+                        .daemon()
+                        .call(Routes.PROMOTE, new PromoteRequest("db", "shop", false))
+                        .changed());
+        hosts.pass(2);
+        assertEquals(Set.of(holder), c.resolve(web, "db"));
+        assertLeadsTo("db", holder);
+    }
+
+    @Test
+    void recreatingBothProjectsDoesNotMoveTheOtherClients() throws IOException {
+        a.up("shop-db-1", true);
+        hosts.pass(2);
+        b.up("staging-db-1", true);
+        hosts.pass(3);
+        a.docker.remove("shop-db-1");
+        b.docker.remove("staging-db-1");
+        hosts.pass(3);
+        b.up("staging-db-1", true);
+        hosts.pass(3);
+        assertLeadsTo("db");
+        IpAddress production = a.up("shop-db-1", true);
+        hosts.pass(3);
+        assertLeadsTo("db", production);
+    }
+
+    @Test
+    void aProjectWhoseDatabaseWasOnAForgottenNodeDoesNotReachAnother() throws IOException {
+        b.up("staging-db-1", true);
+        hosts.pass(2);
+        a.up("shop-db-1", true);
+        IpAddress web = c.up("shop-web-1", false);
+        hosts.pass(3);
+        a.powerOff();
+        hosts.pass(30);
+        b.agent.daemon().call(Routes.FORGET, new NodeRequest("a"));
+        hosts.pass(5);
+        assertEquals(Set.of(), c.resolve(web, "db"));
+        assertTrue(c.why("shop-web-1", "db").contains("its own Compose project"));
+        IpAddress successor = b.up("shop-db-1", true);
+        hosts.pass(3);
+        assertEquals(Set.of(successor), c.resolve(web, "db"));
+    }
+
+    @Test
+    void aHolderThatWasRemovedWhileItsAgentWasStoppedFreesItsName() throws IOException {
+        a.runWithData("db");
+        hosts.pass(2);
+        a.docker.removeWithoutDriver("db");
+        a.restartAgent(hosts.agents);
+        hosts.pass(10);
+        IpAddress next = b.runWithData("db");
+        hosts.pass(3);
+        assertLeadsTo("db", next);
     }
 
     @Test

@@ -149,7 +149,8 @@ public final class DockerEngine implements AutoCloseable, Feature {
                 () -> {
                     networks.removeAll();
                     files.enableDocker(false);
-                    attachments.setContents(EngineContents.DISABLED);
+                    // Stopped containers still exist, and keep their names.
+                    attachments.setContents(EngineContents.UNKNOWN);
                     for (String key : DockerWatch.held(attachments)) {
                         attachments.release(key);
                     }

@@ -179,7 +179,6 @@ final class DockerInventory {
         }
         Set<String> known = containers.keySet();
         return new EngineContents(
-                true,
                 listed && known.containsAll(inspecting) && known.containsAll(failures.keySet()),
                 services,
                 DockerData.sets(containers.values()));

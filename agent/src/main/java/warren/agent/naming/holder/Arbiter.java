@@ -54,6 +54,9 @@ final class Arbiter {
     /// names.
     static final int MAX_UNREPORTED = 256;
 
+    /// How many removed sets keep their place in a project, in case they are created again.
+    static final int MAX_REMEMBERED = 16;
+
     private final NodeId self;
     private final InstantSource clock;
 
@@ -123,16 +126,28 @@ final class Arbiter {
                                         candidate.slot(),
                                         candidate.service(),
                                         Kind.ALL,
-                                        NameClaim.INHERITED));
+                                        NameClaim.INHERITED,
+                                        false));
                 put(inherited);
                 defend(inherited, cluster);
             } else if (isCurrent) {
                 admit(candidate, cluster, nowNanos);
             }
         }
-        names().stream()
-                .filter(it -> isUselessRelease(it, cluster))
-                .forEach(it -> remove(it.slot()));
+        int remembered = 0;
+        for (OwnName name : names().reversed()) {
+            if (isUselessRelease(name, cluster)
+                    && !(hasPlaceToReturnTo(name, cluster) && ++remembered <= MAX_REMEMBERED)) {
+                remove(name.slot());
+            }
+        }
+    }
+
+    /// Whether a removed set had a [OwnName#place] that no other set has taken since.
+    private boolean hasPlaceToReturnTo(OwnName name, ClusterClaims cluster) {
+        NameClaim place = name.place();
+        return place != null
+                && !contest(name.slot(), cluster).isBeaten(new Contest.Entry(self, place));
     }
 
     /// Whether a running set counts as new for a name that it has had before.
@@ -163,10 +178,7 @@ final class Arbiter {
                                 && active.contains(slot.network())
                                 && !isOfStoppedMember(name, running, contents);
             } else if (DataSet.isDocker(slot.set())) {
-                isLost =
-                        contents.isComplete()
-                                && isGone(name, contents)
-                                && (contents.isEnabled() || !name.isWithheld());
+                isLost = contents.isComplete() && isGone(name, contents);
             } else {
                 unreported.add(slot.set());
                 isLost = unreported.size() > MAX_UNREPORTED;
@@ -212,7 +224,7 @@ final class Arbiter {
         if (claim == null) {
             remove(name.slot());
         } else {
-            names.put(name.slot(), name.with(claim.as(Kind.RELEASED)));
+            names.put(name.slot(), name.with(claim.released()));
         }
     }
 
@@ -260,18 +272,18 @@ final class Arbiter {
                 previous == null || previous.isLive()
                         ? others
                         : others.with(new Contest.Entry(self, previous));
-        if (all.rivals(candidate.service()).isEmpty()
-                && cluster.olderNodes(slot.name(), slot.network(), candidate.service()).isEmpty()) {
-            boolean wasConfined = previous != null && previous.kind() == Kind.PROJECT;
-            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(others, candidate.service());
+        NameClaim place = known == null ? null : known.place();
+        ServiceId scope = place == null ? candidate.service() : place.scope();
+        boolean isSeparate = place != null && place.isSeparate();
+        if (all.rivals(scope, isSeparate).isEmpty()
+                && (isSeparate
+                        || cluster.olderNodes(slot.name(), slot.network(), scope).isEmpty())) {
+            boolean wasConfined =
+                    isSeparate || (previous != null && previous.kind() == Kind.PROJECT);
+            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(others, scope);
             long now = clock.instant().getEpochSecond();
-            put(
-                    candidate.with(
-                            claim(
-                                    slot,
-                                    candidate.service(),
-                                    kind,
-                                    above(slot, cluster, cluster.hasMajority() ? now : -now))));
+            long priority = above(slot, cluster, cluster.hasMajority() ? now : -now);
+            put(candidate.with(claim(slot, scope, kind, priority, isSeparate)));
             withheldNanos.remove(slot);
         } else {
             put(candidate.with(null));
@@ -283,16 +295,7 @@ final class Arbiter {
     void promote(Succession step, ClusterClaims cluster) {
         Slot slot = step.name().slot();
         long priority = above(slot, cluster, clock.instant().getEpochSecond());
-        put(
-                step.name()
-                        .with(
-                                new NameClaim(
-                                        NameClaim.key(slot.name()),
-                                        slot.network(),
-                                        step.scope(),
-                                        step.kind(),
-                                        priority,
-                                        step.isSeparate())));
+        put(step.name().with(claim(slot, step.scope(), step.kind(), priority, step.isSeparate())));
         withheldNanos.remove(slot);
     }
 
@@ -329,9 +332,10 @@ final class Arbiter {
         return new Contest(all);
     }
 
-    private static NameClaim claim(Slot slot, ServiceId scope, Kind kind, long priority) {
+    private static NameClaim claim(
+            Slot slot, ServiceId scope, Kind kind, long priority, boolean isSeparate) {
         return new NameClaim(
-                NameClaim.key(slot.name()), slot.network(), scope, kind, priority, false);
+                NameClaim.key(slot.name()), slot.network(), scope, kind, priority, isSeparate);
     }
 
     private void put(OwnName name) {

@@ -17,6 +17,9 @@ public interface ClusterClaims {
     /// project. These nodes make no claims, so any of their containers may keep data.
     List<NodeId> olderNodes(String name, int network, ServiceId scope);
 
+    /// Whether a Compose project has a container of a service, on any node.
+    boolean hasService(String project, String service);
+
     /// Whether more than half of the listed nodes are alive, including this node.
     boolean hasMajority();
 }

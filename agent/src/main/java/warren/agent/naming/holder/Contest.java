@@ -45,6 +45,13 @@ public record Contest(List<Entry> entries) {
         return holders().stream().filter(it -> it.competesWith(scope)).toList();
     }
 
+    /// The same for a set whose claim may be [NameClaim#isSeparate].
+    List<Entry> rivals(ServiceId scope, boolean isSeparate) {
+        return rivals(scope).stream()
+                .filter(it -> !isSeparate || it.claim.scope().project().equals(scope.project()))
+                .toList();
+    }
+
     /// The holders of other projects that have the same service.
     List<Entry> namesakes(ServiceId scope) {
         return holders().stream().filter(it -> it.claim.scope().isNamesakeOf(scope)).toList();

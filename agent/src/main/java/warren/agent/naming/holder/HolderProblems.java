@@ -18,6 +18,8 @@ public final class HolderProblems {
     private HolderProblems() {}
 
     /// The set that holds a name.
+    ///
+    /// @param node several nodes if several Compose projects have the name
     public record Holder(String node, boolean isRunning) {}
 
     /// @param holder null if no set holds the names

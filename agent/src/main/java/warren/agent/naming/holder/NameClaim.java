@@ -121,6 +121,17 @@ public record NameClaim(
                 && key.startsWith(service.name()); // both are hashes of a name
     }
 
+    /// A set that served only its own project still does so when it is created again.
+    NameClaim released() {
+        boolean isConfined = isSeparate || (kind == Kind.PROJECT && !scope.equals(ServiceId.NONE));
+        return new NameClaim(key, network, scope, Kind.RELEASED, priority, isConfined);
+    }
+
+    /// Like [#released], but the claim beats no other claim.
+    NameClaim voided() {
+        return new NameClaim(key, network, scope, Kind.RELEASED, -OFFSET, released().isSeparate);
+    }
+
     NameClaim as(Kind next) {
         return new NameClaim(key, network, scope, next, priority, isSeparate);
     }

@@ -100,6 +100,11 @@ public final class NameHolders {
         return endsWait || arbiter.isUndecided() || !isSaved;
     }
 
+    /// Whether the node has just booted, and so publishes no held name yet.
+    public boolean isWaiting() {
+        return !mayPublish;
+    }
+
     /// See [FormerHolders#endConnections].
     public void endConnections() {
         formerHolders.endConnections(containers);
@@ -182,6 +187,20 @@ public final class NameHolders {
         return all;
     }
 
+    /// The Compose services whose place one of this node's sets has taken, even if it is stopped.
+    public List<ServiceId> adoptedServices() {
+        return arbiter.names().stream()
+                .filter(OwnName::isHeld)
+                .flatMap(
+                        it ->
+                                Stream.ofNullable(it.claim())
+                                        .map(NameClaim::scope)
+                                        .filter(scope -> !scope.equals(it.service())))
+                .filter(it -> !it.equals(ServiceId.NONE))
+                .distinct()
+                .toList();
+    }
+
     private List<OwnName.Slot> slots(Container container) {
         DataSet data = container.names().data();
         int network = overlay.around(container.address()).number();
@@ -218,12 +237,7 @@ public final class NameHolders {
         List<Succession> steps = new ArrayList<>();
         for (OwnName name : set) {
             OwnName.Slot slot = name.slot();
-            steps.add(
-                    Succession.of(
-                            name,
-                            arbiter.contest(slot, cluster),
-                            cluster.ofForgotten(slot.name(), slot.network()),
-                            request));
+            steps.add(Succession.of(name, arbiter.contest(slot, cluster), cluster, request));
         }
         String project = request.project();
         List<String> projects =

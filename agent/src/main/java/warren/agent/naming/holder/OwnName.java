@@ -30,6 +30,17 @@ public record OwnName(
         return claim == null;
     }
 
+    /// The claim of a removed set, if it says more than the set's own service does: that the set
+    /// has
+    /// replaced another service, or that it serves only its own project. Otherwise null.
+    @Nullable NameClaim place() {
+        return claim != null
+                        && !claim.isLive()
+                        && (claim.isSeparate() || !claim.scope().equals(service))
+                ? claim
+                : null;
+    }
+
     OwnName with(@Nullable NameClaim next) {
         return new OwnName(
                 slot,

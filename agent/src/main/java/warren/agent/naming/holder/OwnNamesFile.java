@@ -19,7 +19,8 @@ final class OwnNamesFile {
 
     /// The file outlasts `warren leave`. The claims of an earlier membership are void, but its
     /// withheld
-    /// sets stay withheld, because their data may be outdated.
+    /// sets stay withheld, because their data may be outdated, and each set keeps its
+    /// [OwnName#place].
     static StateFile<List<OwnName>> in(StateDirectory directory, NodeId self) {
         return new StateFile<>(
                 directory,
@@ -38,9 +39,14 @@ final class OwnNamesFile {
                     return all.required("names")
                             .valueStream()
                             .map(OwnNamesFile::name)
-                            .filter(it -> isOwn || it.isWithheld())
+                            .map(it -> isOwn ? it : voided(it))
                             .toList();
                 });
+    }
+
+    private static OwnName voided(OwnName name) {
+        NameClaim claim = name.claim();
+        return claim == null ? name : name.with(claim.voided());
     }
 
     private static OwnName name(JsonNode tree) {

@@ -25,26 +25,23 @@ public record Succession(
         List<Contest.Entry> displaced) {
 
     /// @param others the claims of the other sets on listed nodes
-    /// @param forgotten the claims of forgotten nodes
     /// @throws RefusedException if the request does not say whose clients the set should take
     static Succession of(
-            OwnName name, Contest others, List<Contest.Entry> forgotten, PromoteRequest request)
+            OwnName name, Contest others, ClusterClaims cluster, PromoteRequest request)
             throws RefusedException {
-        NameClaim held = name.claim();
-        ServiceId scope = held == null ? scope(name, others, forgotten, request) : held.scope();
+        NameClaim held = name.isHeld() ? name.claim() : null;
+        NameClaim known = name.isHeld() ? held : name.place();
+        ServiceId scope =
+                known == null || request.project() != null
+                        ? scope(name, others, cluster, request)
+                        : known.scope();
         List<Contest.Entry> rivals = others.rivals(scope);
         if (!request.allClients()
                 && (held == null
                         ? staysSeparate(name, scope, rivals, request)
                         : held.isSeparate())) {
             return new Succession(
-                    name,
-                    scope,
-                    NameClaim.Kind.PROJECT,
-                    true,
-                    rivals.stream()
-                            .filter(it -> it.claim().scope().project().equals(scope.project()))
-                            .toList());
+                    name, scope, NameClaim.Kind.PROJECT, true, others.rivals(scope, true));
         }
         boolean forAll =
                 held == null ? takesAllClients(scope, others) : held.kind() == NameClaim.Kind.ALL;
@@ -88,9 +85,11 @@ public record Succession(
     }
 
     private static ServiceId scope(
-            OwnName name, Contest others, List<Contest.Entry> forgotten, PromoteRequest request)
+            OwnName name, Contest others, ClusterClaims cluster, PromoteRequest request)
             throws RefusedException {
         ServiceId own = name.service();
+        OwnName.Slot slot = name.slot();
+        List<Contest.Entry> forgotten = cluster.ofForgotten(slot.name(), slot.network());
         String project = request.project();
         boolean skipsSeparate = project == null && request.allClients();
         List<NameClaim> services =
@@ -102,8 +101,15 @@ public record Succession(
                                         !it.scope().equals(ServiceId.NONE)
                                                 && !own.isNamesakeOf(it.scope()))
                         .toList();
-        if (services.isEmpty() || isServiceName(name)) {
+        if (isServiceName(name)) {
             return own;
+        }
+        if (project != null && cluster.hasService(NamedAddress.ofTitle(project), slot.name())) {
+            return ServiceId.hashed(NamedAddress.ofTitle(project), slot.name());
+        }
+        if (services.isEmpty()) {
+            NameClaim held = name.claim();
+            return held == null ? own : held.scope();
         }
         String wanted =
                 project == null ? own.project() : ServiceId.hash(NamedAddress.ofTitle(project));
@@ -131,6 +137,9 @@ public record Succession(
     /// Whether any client gets another answer afterwards.
     public boolean isChange() {
         NameClaim held = name.claim();
-        return held == null || held.kind() != kind || !displaced.isEmpty();
+        return held == null
+                || held.kind() != kind
+                || !held.scope().equals(scope)
+                || !displaced.isEmpty();
     }
 }

@@ -47,6 +47,11 @@ record KnownClaims(NameTable table, NetworkMap map, Map<NodeId, List<NamedAddres
     }
 
     @Override
+    public boolean hasService(String project, String service) {
+        return table.hasService(project, service);
+    }
+
+    @Override
     public boolean hasMajority() {
         return Member.haveMajority(map.view().members());
     }

@@ -3,12 +3,12 @@ package warren.agent.naming.names;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.ServiceId;
@@ -20,11 +20,11 @@ import warren.agent.naming.holder.NameClaim;
 import warren.agent.naming.holder.NameHolders;
 import warren.agent.naming.holder.OwnName;
 import warren.agent.naming.holder.Succession;
-import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.Diagnosis;
 import warren.control.Promotion;
+import warren.control.text.NameList;
 
 /// Finds the names that two sets of data have, and says which set holds them.
 record NameConflicts(NameTable table, NetworkMap map) {
@@ -120,22 +120,29 @@ record NameConflicts(NameTable table, NetworkMap map) {
         all.computeIfAbsent(conflict, _ -> new TreeSet<>()).add(name);
     }
 
-    /// One problem for each running container from which a name is withheld.
-    List<Diagnosis> withheld(String name, Predicate<ContainerNetwork> networks) {
-        return table.withheld(name, networks).stream()
-                .map(
-                        it -> {
-                            int network = map.cluster().network().around(it.address()).number();
-                            List<Contest.Entry> holders =
-                                    table.contest(name, network).rivals(it.service());
-                            return new Withheld(
-                                    title(it),
-                                    nodeOf(it),
-                                    holder(holders, name, network, it.service()));
-                        })
-                .distinct()
-                .map(it -> it.describe(Set.of(name)))
-                .toList();
+    /// One problem for each running container from which a name is withheld. A client whose project
+    /// has a service with that name is told only of that service's containers.
+    ///
+    /// @param isWaiting see [NameHolders#isWaiting]
+    List<Diagnosis> withheld(String name, NameView client, boolean isWaiting) {
+        Set<Withheld> all = new LinkedHashSet<>();
+        for (PublishedContainer each : table.withheld(name, client.scope()::includes)) {
+            ServiceId service = each.service();
+            if (client.isOwnService(name)
+                    && (service.equals(ServiceId.NONE)
+                            || client.isInOtherProject(each.address()))) {
+                continue;
+            }
+            int network = map.cluster().network().around(each.address()).number();
+            List<Contest.Entry> holders =
+                    table.contest(name, network).rivals(service).stream()
+                            .filter(it -> !(isWaiting && it.node().equals(map.own().id())))
+                            .toList();
+            all.add(
+                    new Withheld(
+                            title(each), nodeOf(each), holder(holders, name, network, service)));
+        }
+        return all.stream().map(it -> it.describe(Set.of(name))).toList();
     }
 
     /// What `warren promote` is about to change.
@@ -177,12 +184,18 @@ record NameConflicts(NameTable table, NetworkMap map) {
 
     private HolderProblems.@Nullable Holder holder(
             List<Contest.Entry> holders, String name, int network, ServiceId service) {
-        return Stream.concat(
-                        holders.stream().map(Contest.Entry::node),
-                        table.olderNodes(name, network, service).stream())
-                .findFirst()
-                .map(it -> new HolderProblems.Holder(name(it), table.isPublishedBy(it, name)))
-                .orElse(null);
+        List<NodeId> nodes =
+                Stream.concat(
+                                holders.stream().map(Contest.Entry::node),
+                                table.olderNodes(name, network, service).stream())
+                        .distinct()
+                        .toList();
+        if (nodes.isEmpty()) {
+            return null;
+        }
+        return new HolderProblems.Holder(
+                NameList.all(nodes.stream().map(this::name).sorted().toList()),
+                nodes.stream().allMatch(it -> table.isPublishedBy(it, name)));
     }
 
     private static String title(PublishedContainer container) {

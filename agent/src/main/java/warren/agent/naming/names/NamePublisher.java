@@ -80,6 +80,11 @@ public final class NamePublisher implements Feature {
         }
     }
 
+    /// See [NameHolders#isWaiting].
+    synchronized boolean isWaiting() {
+        return held.holders().isWaiting();
+    }
+
     /// Whether [#poll] must follow each change of other nodes' names.
     public boolean hasData() {
         return held.hasData();
@@ -127,7 +132,13 @@ public final class NamePublisher implements Feature {
         held.decide(containers, contents);
         NameHolders holders = held.holders();
         List<String> others =
-                Stream.concat(holders.markers(false).stream(), services.markers().stream())
+                Stream.concat(
+                                holders.markers(false).stream(),
+                                Stream.concat(
+                                                services.markers().stream(),
+                                                holders.adoptedServices().stream()
+                                                        .map(ServiceMarker::reservation))
+                                        .distinct())
                         .toList();
         return new OwnMarkers(
                 holders.markers(true), holders.adoptions(), others, holders.withheld(), ipv4Only);

@@ -79,6 +79,11 @@ final class NameTable {
     /// Changes whenever names or members change.
     private long version;
 
+    /// The reservations of the nodes that have left or were forgotten. Their containers still
+    /// exist,
+    /// so their projects' clients must not move to another project's service.
+    private Set<String> departedServices = Set.of();
+
     private NetworkMap map;
     private List<NamedAddress> own = List.of();
     private Map<NodeId, List<NamedAddress>> others = Map.of();
@@ -111,6 +116,13 @@ final class NameTable {
             gone.remove(peer.id());
         }
         gone.forEach(this::remove);
+        departedServices =
+                map.view().members().stream()
+                        .filter(it -> !it.state().isListed())
+                        .flatMap(it -> others.getOrDefault(it.id(), List.of()).stream())
+                        .map(NamedAddress::name)
+                        .filter(ServiceMarker::isReservation)
+                        .collect(Collectors.toSet());
     }
 
     private void set(NodeId id, List<NamedAddress> published) {
@@ -377,6 +389,7 @@ final class NameTable {
         ServiceId wanted = ServiceId.hashed(project, service);
         return !wanted.equals(ServiceId.NONE)
                 && (index.containsKey(ServiceMarker.reservation(wanted))
+                        || departedServices.contains(ServiceMarker.reservation(wanted))
                         || entries(NameEncoding.key(service)).stream()
                                 .anyMatch(
                                         it ->
@@ -387,7 +400,7 @@ final class NameTable {
     /// Whether any node has a container of this Compose project. Visits all names.
     synchronized boolean hasProject(String project) {
         String prefix = ServiceId.hash(project) + "-";
-        return index.keySet().stream()
+        return Stream.concat(index.keySet().stream(), departedServices.stream())
                 .anyMatch(it -> it.startsWith(prefix) && ServiceMarker.isReservation(it));
     }
 

@@ -210,7 +210,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     /// networks.
     public List<Diagnosis> withheld(String name, NameView client) {
         return new NameConflicts(client.table(), map.get())
-                .withheld(NamedAddress.ofTitle(name), client.scope()::includes);
+                .withheld(NamedAddress.ofTitle(name), client, publisher.isWaiting());
     }
 
     /// Sends a real DNS query from inside a container. Blocks.

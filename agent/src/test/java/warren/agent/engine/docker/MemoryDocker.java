@@ -199,6 +199,11 @@ public final class MemoryDocker implements AutoCloseable {
         events.add(new DockerEvent("destroy", name, "", ""));
     }
 
+    /// Removes a container as Docker does while the agent is stopped. Its link stays on the host.
+    public void removeWithoutDriver(String name) {
+        containers.remove(name);
+    }
+
     /// Replaces the options of a stopped container without an event, as Docker does.
     public void connect(String name, Map<String, String> options) throws IOException {
         Instance container = containers.get(name);

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.lab.Await;
@@ -62,5 +63,18 @@ final class DockerRejoinTest {
         assertAnswers("web", "db\ndb\njob\n", "sql", "10.100.77.7", "job");
         assertNotEquals("db\n", docker.exec("job", EchoServer.client(List.of("sql:80"))).out());
         cluster.b.awaitHealthy();
+    }
+
+    @Test
+    void aStoppedHolderKeepsItsNameWhileDockerIsDisabled() {
+        List<String> withData = List.of("--init", "--network=warren", "--volume=data:/data");
+        docker.run("db", withData, "sleep", "1d");
+        cluster.a.await(
+                "it knows the holder",
+                agent -> agent.containers().stream().anyMatch(it -> it.names().contains("db")));
+        docker.machine().sh("docker stop -t0 db");
+        cluster.b.warren("docker", "disable").orFail();
+        cluster.onA.run("db", withData, "sleep", "1d");
+        cluster.a.awaitProblem("a container on b holds the name but is not running");
     }
 }

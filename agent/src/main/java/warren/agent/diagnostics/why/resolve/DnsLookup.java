@@ -59,7 +59,10 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
                             "%s can reach only its own Compose project's service %s, which is not running"
                                     .formatted(source.name(), base))
                     .because("a container outside that project has the same name")
-                    .fix("start the service in the project of " + source.name())
+                    .fix(
+                            "start the service in the project of "
+                                    + source.name()
+                                    + ", or promote its standby with `warren promote CONTAINER --project PROJECT`")
                     .fix(
                             "if the project should use the other service, remove its own containers of "
                                     + base
