@@ -27,8 +27,8 @@ public final class EncodedDescription {
         this.service = description.service();
         this.id = description.id();
         this.checked = description.checked();
+        this.routesHash = sha256(description.encodeRoutes()).getLong();
         this.hasRoutes = description.hasRoutes();
-        this.routesHash = hasRoutes ? sha256(description.encodeRoutes()).getLong() : 0;
     }
 
     /// Null if the bytes are malformed, or longer than [Description#MAX_BYTES].
@@ -92,7 +92,7 @@ public final class EncodedDescription {
         return hasRoutes;
     }
 
-    /// See [Description#encodeRoutes]. Zero without routes.
+    /// See [Description#encodeRoutes].
     public long routesHash() {
         return routesHash;
     }
