@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AutoClose;
@@ -23,8 +22,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.machine.host.Bottleneck;
 import warren.agent.machine.host.MemoryHost;
+import warren.agent.machine.host.MemoryInternet;
+import warren.agent.machine.host.MemoryInternet.Uplink;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
+import warren.control.InitRequest;
+import warren.control.JoinRequest;
+import warren.control.Routes;
 
 /// Other traffic overloads the network for a while. The agents' reaction to the lost and late
 /// packets must not keep it overloaded afterwards. An idle node sends two packets a second.
@@ -39,11 +43,25 @@ class OverloadTest {
     @AutoClose private Agents agents;
 
     @BeforeEach
-    void start(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
+    void createNetwork(@TempDir(factory = Agents.InMemory.class) Path directory) {
         agents = new Agents(directory, seed);
+    }
+
+    private void startOnLan() throws IOException {
         agents.init("n0");
         for (int i = 1; i < NODES; i++) {
             agents.join("n" + i, agents.any());
+        }
+        agents.pass(Duration.ofSeconds(20));
+    }
+
+    private void startOn(MemoryInternet internet) throws IOException {
+        Agent first = agents.host("n0", internet, Uplink.PUBLIC);
+        first.daemon().init(new InitRequest("n0", null, List.of(), false));
+        for (int i = 1; i < NODES; i++) {
+            String token = agents.any().daemon().call(Routes.TOKEN).token();
+            agents.host("n" + i, internet, Uplink.PUBLIC)
+                    .join(new JoinRequest(token, "n" + i, List.of(), false, null, null));
         }
         agents.pass(Duration.ofSeconds(20));
     }
@@ -56,18 +74,23 @@ class OverloadTest {
     @Tag("long")
     void aCongestedLinkToOneNodeRecovers(int packetsPerSecond, int bufferMillis, int minutes)
             throws IOException {
+        startOnLan();
         MemoryHost node = agents.any().host();
-        assertRecovers(
-                packetsPerSecond, bufferMillis, Duration.ofMinutes(minutes), (_, to) -> to == node);
+        Bottleneck queue = queue(packetsPerSecond, bufferMillis);
+        agents.network().congest(queue, (_, to) -> to == node);
+        assertRecovers(queue, packetsPerSecond, Duration.ofMinutes(minutes));
     }
 
-    /// This case fails without the budgets for checks. The uplink carries half of what gossip may
-    /// need in a storm of suspicions, so the recovery takes two to four minutes.
+    /// The uplink has the capacity that a node is documented to need. Handshakes and keepalives
+    /// share it, and peers can move to relays. Most seeds fail without the budgets for checks.
     @Test
     @Tag("long")
     void aCongestedUplinkRecovers() throws IOException {
-        MemoryHost node = agents.any().host();
-        assertRecovers(30, 300, RECOVERY.multipliedBy(2), (from, _) -> from == node);
+        MemoryInternet internet = agents.network().useInternet();
+        startOn(internet);
+        Bottleneck queue = queue(60, 300);
+        internet.congestUplink(agents.any().host(), queue);
+        assertRecovers(queue, 60, RECOVERY);
     }
 
     /// The last case fails without the slowed clock.
@@ -76,17 +99,21 @@ class OverloadTest {
     @CsvSource({"70, 1000", "70, 5000", "35, 5000"})
     void anOverloadedMachineThatRunsAllNodesRecovers(int packetsPerNode, int bufferMillis)
             throws IOException {
-        assertRecovers(NODES * packetsPerNode, bufferMillis, RECOVERY, (_, _) -> true);
+        startOnLan();
+        Bottleneck queue = queue(NODES * packetsPerNode, bufferMillis);
+        agents.network().congest(queue, (_, _) -> true);
+        assertRecovers(queue, NODES * packetsPerNode, RECOVERY);
     }
 
     @Test
-    void lateRepliesSlowDownPathDiscovery() {
+    void lateRepliesSlowDownPathDiscovery() throws IOException {
+        startOnLan();
         List<String> messages = new ArrayList<>();
         Logger clock = Logger.getLogger("warren.agent.membership.peer.PathLog");
         clock.setLevel(Level.INFO);
         clock.setFilter(line -> !messages.add(line.getMessage()));
         try {
-            var queue = new Bottleneck(agents.network(), NODES * 70, Duration.ofSeconds(1));
+            Bottleneck queue = queue(NODES * 70, 1000);
             agents.network().congest(queue, (_, _) -> true);
             agents.pass(Duration.ofSeconds(10));
             assertEquals(List.of(), messages, "seed " + seed);
@@ -100,15 +127,12 @@ class OverloadTest {
         }
     }
 
-    private void assertRecovers(
-            int packetsPerSecond,
-            int bufferMillis,
-            Duration recovery,
-            BiPredicate<MemoryHost, MemoryHost> affected)
+    private Bottleneck queue(int packetsPerSecond, int bufferMillis) {
+        return new Bottleneck(agents.network(), packetsPerSecond, Duration.ofMillis(bufferMillis));
+    }
+
+    private void assertRecovers(Bottleneck queue, int packetsPerSecond, Duration recovery)
             throws IOException {
-        var queue =
-                new Bottleneck(agents.network(), packetsPerSecond, Duration.ofMillis(bufferMillis));
-        agents.network().congest(queue, affected);
         queue.flood(FLOOD);
         agents.pass(FLOOD.plus(recovery));
 

@@ -52,6 +52,7 @@ public final class MemoryInternet {
     private final MemoryNetwork network;
     private final Map<MemoryHost, Site> sites = new LinkedHashMap<>();
     private final Map<Pair, Link> links = new HashMap<>();
+    private final Map<MemoryHost, Bottleneck> queues = new HashMap<>();
 
     MemoryInternet(MemoryNetwork network) {
         this.network = network;
@@ -63,6 +64,20 @@ public final class MemoryInternet {
         IpAddress outside = uplink == Uplink.PUBLIC ? host.address() : nat;
         sites.put(host, new Site(uplink, outside, new ArrayList<>()));
         host.tunnel().onPeerChange(change -> configure(host, change));
+    }
+
+    /// Sends a machine's own tunnel packets and probes through a queue.
+    public void congestUplink(MemoryHost host, Bottleneck queue) {
+        queues.put(host, queue);
+    }
+
+    private void send(MemoryHost from, Runnable arrival) {
+        Bottleneck queue = queues.get(from);
+        if (queue == null) {
+            later(DELAY_NANOS, arrival);
+        } else {
+            queue.send(() -> later(DELAY_NANOS, arrival));
+        }
     }
 
     private void later(long nanos, Runnable action) {
@@ -77,7 +92,7 @@ public final class MemoryInternet {
     void probe(MemoryHost from, boolean fromRelay, Endpoint to, byte[] payload) {
         Arrival at = deliver(from, fromRelay, to);
         if (at != null) {
-            later(DELAY_NANOS, () -> at.host.receiveProbe(at.source, at.atRelay, payload));
+            send(from, () -> at.host.receiveProbe(at.source, at.atRelay, payload));
         }
     }
 
@@ -233,8 +248,8 @@ public final class MemoryInternet {
         public void transmit(Endpoint to, Message message) {
             host.tunnel().count(peer, 0, message.size());
             PublicKey sender = host.tunnel().publicKey();
-            later(
-                    DELAY_NANOS,
+            send(
+                    host,
                     () -> {
                         Arrival at = route(host, sender, peer, to);
                         Link back = at == null ? null : links.get(new Pair(at.host, sender));
