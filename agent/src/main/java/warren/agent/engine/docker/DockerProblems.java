@@ -167,7 +167,7 @@ final class DockerProblems {
     }
 
     /// @param failure why the last attempt to connect one of them has failed; null if there was
-    /// none
+    ///     none
     static Diagnosis stranded(String containers, @Nullable String failure) {
         Diagnosis problem =
                 ProblemCode.CONTAINER_STRANDED.of(

@@ -46,6 +46,7 @@ final class DockerSubscription implements Closeable {
     private String lastFailure = "";
     private int failedAttempts;
     private volatile @Nullable IOException lastingFailure;
+    private volatile @Nullable IOException refusal;
     private volatile DockerApi.@Nullable Events stream;
     private volatile boolean closed;
     private volatile boolean stopped;
@@ -68,13 +69,22 @@ final class DockerSubscription implements Closeable {
         return connected;
     }
 
-    /// Why the event stream is closed; null if it is open, or may open at any moment. Thread-safe.
+    /// Why the agent cannot use Docker; null if it can, or may connect at any moment. Thread-safe.
     @Nullable Diagnosis problem() {
         if (stopped) {
             return DockerProblems.stopped();
         }
         IOException failure = lastingFailure;
+        if (failure == null) {
+            failure = refusal;
+        }
         return failure == null ? null : DockerProblems.unreachable(failure);
+    }
+
+    /// Notes why the last request has not reached Docker, or null if it has. A daemon that shuts
+    /// down refuses requests some seconds before it ends the event stream.
+    void setRefusal(@Nullable DockerUnreachableException failure) {
+        refusal = failure;
     }
 
     /// Notes that connecting is safe, because Docker has done something that it does not do while

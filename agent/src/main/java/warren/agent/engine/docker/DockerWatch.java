@@ -71,9 +71,6 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private boolean networksFailed;
     private long reinspectedNanos;
 
-    /// Why the last update of the networks has not reached Docker; null if it has.
-    private volatile @Nullable DockerUnreachableException unreachable;
-
     private volatile DockerRules rules = DockerRules.NONE;
     private volatile @Nullable String inspectionFailure;
     private volatile DockerShares shares = DockerShares.NONE;
@@ -124,12 +121,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         post(() -> networksDue = true);
     }
 
-    /// Why the agent cannot use Docker; null if it can. A daemon that shuts down refuses requests
-    /// some seconds before it ends the event stream.
+    /// See [DockerSubscription#problem].
     @Nullable Diagnosis connectionProblem() {
-        Diagnosis closed = subscription.problem();
-        IOException refusal = unreachable;
-        return closed != null || refusal == null ? closed : DockerProblems.unreachable(refusal);
+        return subscription.problem();
     }
 
     ResolverFiles resolverFiles(String name) {
@@ -284,9 +278,9 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         try {
             networksDue = !reconcileNetworks.run();
             networksFailed = false;
-            unreachable = null;
+            subscription.setRefusal(null);
         } catch (IOException e) {
-            unreachable = e instanceof DockerUnreachableException down ? down : null;
+            subscription.setRefusal(e instanceof DockerUnreachableException down ? down : null);
             LOG.log(Level.WARNING, "cannot update Docker networks reason={0}", e.getMessage());
             networksFailed = true;
             consistent = false;
