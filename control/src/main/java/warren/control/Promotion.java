@@ -7,7 +7,7 @@ import java.util.List;
 ///
 /// @param names the names that the container holds now
 /// @param projectOnly those of them that lead to the container only for the clients of its Compose
-/// project
+///     project
 /// @param formerNodes the nodes whose containers have lost a name
 /// @param olderNodes the nodes on 0.3.0 that go on publishing one of the names
 /// @param changed false if the container already held all its names alone

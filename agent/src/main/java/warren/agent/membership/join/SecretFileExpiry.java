@@ -172,8 +172,7 @@ public final class SecretFileExpiry {
 
     /// Whether a rebuilt first host seems to have run `init --secret-file` again, while its old
     /// cluster lives on. The old members then ask for their peer at this address. Anyone can
-    /// imitate
-    /// that, so the suspicion ends when the new cluster is clearly wanted.
+    /// imitate that, so the suspicion ends when the new cluster is clearly wanted.
     private boolean isSecondCluster() {
         return gossip.peerEpochs().isSoughtByUnknownNode() && hasRunInit() && isUnconfirmed();
     }

@@ -18,7 +18,7 @@ import warren.cluster.node.NodeId;
 /// Which grants this node needs, and which it has to recall.
 ///
 /// @param targets the names that this node's rules list, each with the containers whose rule lists
-/// it
+///     it
 /// @param listed the remote clients that rules name, according to gossip, by their node
 /// @param stale see [IssuedGrants#stale]
 /// @param nodeNames the listed names that only a node has

@@ -134,10 +134,18 @@ final class Arbiter {
                 admit(candidate, cluster, nowNanos);
             }
         }
+        removeUselessReleases(cluster);
+    }
+
+    private void removeUselessReleases(ClusterClaims cluster) {
         int remembered = 0;
         for (OwnName name : names().reversed()) {
-            if (isUselessRelease(name, cluster)
-                    && !(hasPlaceToReturnTo(name, cluster) && ++remembered <= MAX_REMEMBERED)) {
+            if (!isUselessRelease(name, cluster)) {
+                continue;
+            }
+            if (remembered < MAX_REMEMBERED && hasPlaceToReturnTo(name, cluster)) {
+                remembered++;
+            } else {
                 remove(name.slot());
             }
         }

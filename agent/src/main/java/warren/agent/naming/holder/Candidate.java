@@ -36,14 +36,11 @@ record Candidate(
         for (Container container : containers) {
             DataSet data = container.names().data();
             ComposeProject project = container.names().project();
-            for (String name : data.exists() ? contestedNames(container) : List.<String>of()) {
-                var slot =
-                        new OwnName.Slot(
-                                data.id(), overlay.around(container.address()).number(), name);
+            for (OwnName.Slot slot : slots(container, overlay)) {
                 Set<String> instance = Set.of(data.instance());
                 // Saves room in gossip: `shop-db-1` needs no scope.
                 ServiceId service =
-                        name.startsWith(project.name() + "-" + project.service() + "-")
+                        slot.name().startsWith(project.name() + "-" + project.service() + "-")
                                 ? ServiceId.NONE
                                 : project.id();
                 all.merge(
@@ -60,15 +57,20 @@ record Candidate(
         return all;
     }
 
-    /// All names but the short ID, which no other container has.
-    static List<String> contestedNames(Container container) {
-        String id = container.names().data().instance();
+    /// The names of a container that keeps data, except the short ID, which no other container has.
+    static List<OwnName.Slot> slots(Container container, OverlayNetwork overlay) {
+        DataSet data = container.names().data();
+        if (!data.exists()) {
+            return List.of();
+        }
+        int network = overlay.around(container.address()).number();
         return container.names().dnsNames().stream()
                 .filter(
                         it ->
                                 !(container.isDocker()
                                         && it.length() == Share.ID_LENGTH
-                                        && id.startsWith(it)))
+                                        && data.instance().startsWith(it)))
+                .map(it -> new OwnName.Slot(data.id(), network, it))
                 .toList();
     }
 

@@ -20,6 +20,9 @@ public interface ClusterClaims {
     /// Whether a Compose project has a container of a service, on any node.
     boolean hasService(String project, String service);
 
+    /// Whether any node has a container of a Compose project.
+    boolean hasProject(String project);
+
     /// Whether more than half of the listed nodes are alive, including this node.
     boolean hasMajority();
 }

@@ -48,7 +48,7 @@ public record Contest(List<Entry> entries) {
     /// The same for a set whose claim may be [NameClaim#isSeparate].
     List<Entry> rivals(ServiceId scope, boolean isSeparate) {
         return rivals(scope).stream()
-                .filter(it -> !isSeparate || it.claim.scope().project().equals(scope.project()))
+                .filter(it -> NameClaim.competes(scope, isSeparate, it.claim.scope()))
                 .toList();
     }
 
@@ -74,8 +74,7 @@ public record Contest(List<Entry> entries) {
     ///
     /// @param project the hash of the client's Compose project; empty if it has none
     /// @param service that project's service with this name; [ServiceId#NONE] if it has none. A
-    /// project
-    /// with such a service never reaches data outside the project
+    ///     project with such a service never reaches data outside the project
     public List<Entry> holdersFor(String project, ServiceId service) {
         List<Entry> holders = holders();
         List<Entry> own =
@@ -116,6 +115,7 @@ public record Contest(List<Entry> entries) {
         // Without a claim, a service with this name keeps no data. Any other container may belong
         // to any of its node's claims.
         return onNode.stream()
-                .allMatch(it -> it.claim.isForNameOf(service) || holders.contains(it));
+                .allMatch(
+                        it -> NameClaim.isNameOf(it.claim.key(), service) || holders.contains(it));
     }
 }

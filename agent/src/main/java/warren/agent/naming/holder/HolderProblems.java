@@ -19,8 +19,8 @@ public final class HolderProblems {
 
     /// The set that holds a name.
     ///
-    /// @param node several nodes if several Compose projects have the name
-    public record Holder(String node, boolean isRunning) {}
+    /// @param nodes more than one if several Compose projects have the name
+    public record Holder(List<String> nodes, boolean isRunning) {}
 
     /// @param holder null if no set holds the names
     public static Diagnosis withheld(
@@ -36,11 +36,12 @@ public final class HolderProblems {
                             "a container that was withheld once may have outdated data, and after a boot its node first waits up to 30 s for a peer")
                     .fix("if its data is current, promote it on " + node, promote(container));
         }
+        String where = NameList.all(holder.nodes);
         if (!holder.isRunning) {
             return problem.because(
                             "a container on %s holds the name but is not running, and %s keeps other data"
-                                    .formatted(holder.node, container))
-                    .fix("start that container on " + holder.node + ", if it still exists")
+                                    .formatted(where, container))
+                    .fix("start that container on " + where + ", if it still exists")
                     .fix(
                             "if %s has the current data, promote it on %s"
                                     .formatted(container, node),
@@ -48,7 +49,7 @@ public final class HolderProblems {
         }
         return problem.because(
                         "a container on %s holds the name, and %s keeps other data"
-                                .formatted(holder.node, container))
+                                .formatted(where, container))
                 .fix(
                         "if %s on %s was started by mistake or has outdated data, remove it"
                                 .formatted(container, node))

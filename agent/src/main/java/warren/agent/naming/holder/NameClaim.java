@@ -18,8 +18,7 @@ import warren.control.text.NameHash;
 /// it. The same service of another project may hold the name too
 /// @param priority the higher one wins; see [Arbiter]
 /// @param isSeparate whether the claim competes only within its project, and so leaves the name to
-/// a
-/// set outside Compose too
+///     a set outside Compose too
 public record NameClaim(
         String key, int network, ServiceId scope, Kind kind, long priority, boolean isSeparate) {
     /// The priority of the containers that ran when their node was upgraded from 0.3.0. These
@@ -112,11 +111,18 @@ public record NameClaim(
 
     /// Whether this claim keeps a set with that scope from the name.
     public boolean competesWith(ServiceId other) {
+        return competes(scope, isSeparate, other);
+    }
+
+    /// The same for a claim that has yet to be made.
+    static boolean competes(ServiceId scope, boolean isSeparate, ServiceId other) {
         return isSeparate ? scope.project().equals(other.project()) : !scope.isNamesakeOf(other);
     }
 
-    /// Whether the name is that of a Compose service.
-    boolean isForNameOf(ServiceId service) {
+    /// Whether a name is that of a Compose service.
+    ///
+    /// @param key see [#key(String)]
+    static boolean isNameOf(String key, ServiceId service) {
         return !service.equals(ServiceId.NONE)
                 && key.startsWith(service.name()); // both are hashes of a name
     }

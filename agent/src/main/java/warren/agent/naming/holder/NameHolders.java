@@ -30,7 +30,7 @@ import warren.control.text.NameList;
 import warren.net.IpAddress;
 
 /// Keeps the [Arbiter]'s decisions on disk, and tells which names of this node's containers may be
-/// published. Not thread-safe.
+/// published. Not thread-safe, except where noted.
 public final class NameHolders {
     private static final Logger LOG = System.getLogger(NameHolders.class.getName());
 
@@ -50,7 +50,7 @@ public final class NameHolders {
 
     private Arbiter arbiter;
     private boolean hasWaited;
-    private boolean mayPublish;
+    private volatile boolean mayPublish;
 
     /// The sets that need not wait, because the operator has chosen them.
     private final Set<String> promoted = new HashSet<>();
@@ -100,7 +100,7 @@ public final class NameHolders {
         return endsWait || arbiter.isUndecided() || !isSaved;
     }
 
-    /// Whether the node has just booted, and so publishes no held name yet.
+    /// Whether the node has just booted, and so publishes no held name yet. Thread-safe.
     public boolean isWaiting() {
         return !mayPublish;
     }
@@ -157,7 +157,7 @@ public final class NameHolders {
         Map<IpAddress, Set<String>> all = new HashMap<>();
         for (Container container : containers) {
             DataSet data = container.names().data();
-            for (OwnName.Slot slot : slots(container)) {
+            for (OwnName.Slot slot : Candidate.slots(container, overlay)) {
                 OwnName own = arbiter.get(slot);
                 // An inherited container has run since before the agent, so its names are published
                 // already.
@@ -176,10 +176,10 @@ public final class NameHolders {
     public List<NamedAddress> adoptions() {
         List<NamedAddress> all = new ArrayList<>();
         for (Container container : containers) {
-            for (OwnName.Slot slot : slots(container)) {
+            for (OwnName.Slot slot : Candidate.slots(container, overlay)) {
                 OwnName own = arbiter.get(slot);
-                NameClaim claim = own == null ? null : own.claim();
-                if (own != null && claim != null && !claim.scope().equals(own.service())) {
+                NameClaim claim = own == null ? null : own.adoption();
+                if (claim != null) {
                     all.add(new NamedAddress(claim.encode(), container.address()));
                 }
             }
@@ -191,24 +191,11 @@ public final class NameHolders {
     public List<ServiceId> adoptedServices() {
         return arbiter.names().stream()
                 .filter(OwnName::isHeld)
-                .flatMap(
-                        it ->
-                                Stream.ofNullable(it.claim())
-                                        .map(NameClaim::scope)
-                                        .filter(scope -> !scope.equals(it.service())))
+                .flatMap(it -> Stream.ofNullable(it.adoption()))
+                .map(NameClaim::scope)
                 .filter(it -> !it.equals(ServiceId.NONE))
                 .distinct()
                 .toList();
-    }
-
-    private List<OwnName.Slot> slots(Container container) {
-        DataSet data = container.names().data();
-        int network = overlay.around(container.address()).number();
-        return data.exists()
-                ? Candidate.contestedNames(container).stream()
-                        .map(it -> new OwnName.Slot(data.id(), network, it))
-                        .toList()
-                : List.of();
     }
 
     /// The decided names of this node's sets, without those of removed sets.
@@ -234,12 +221,17 @@ public final class NameHolders {
     public List<Succession> planPromotion(
             List<OwnName> set, PromoteRequest request, ClusterClaims cluster)
             throws RefusedException {
+        String project = request.project();
+        if (project != null && !cluster.hasProject(NamedAddress.ofTitle(project))) {
+            throw RefusedException.of(
+                    "no node has a container of the Compose project " + project,
+                    "see `docker compose ls --all`");
+        }
         List<Succession> steps = new ArrayList<>();
         for (OwnName name : set) {
             OwnName.Slot slot = name.slot();
             steps.add(Succession.of(name, arbiter.contest(slot, cluster), cluster, request));
         }
-        String project = request.project();
         List<String> projects =
                 steps.stream().map(it -> it.scope().project()).filter(it -> !it.isEmpty()).toList();
         if (project != null

@@ -30,13 +30,15 @@ public record OwnName(
         return claim == null;
     }
 
-    /// The claim of a removed set, if it says more than the set's own service does: that the set
-    /// has
-    /// replaced another service, or that it serves only its own project. Otherwise null.
+    /// The claim, if it is for another Compose service than the set's own; otherwise null.
+    @Nullable NameClaim adoption() {
+        return claim == null || claim.scope().equals(service) ? null : claim;
+    }
+
+    /// The claim of a removed set that had replaced another service, or that served only its own
+    /// project; otherwise null.
     @Nullable NameClaim place() {
-        return claim != null
-                        && !claim.isLive()
-                        && (claim.isSeparate() || !claim.scope().equals(service))
+        return claim != null && !claim.isLive() && (claim.isSeparate() || adoption() != null)
                 ? claim
                 : null;
     }

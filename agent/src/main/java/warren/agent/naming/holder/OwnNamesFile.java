@@ -18,8 +18,7 @@ final class OwnNamesFile {
     private OwnNamesFile() {}
 
     /// The file outlasts `warren leave`. The claims of an earlier membership are void, but its
-    /// withheld
-    /// sets stay withheld, because their data may be outdated, and each set keeps its
+    /// withheld sets stay withheld, because their data may be outdated, and each set keeps its
     /// [OwnName#place].
     static StateFile<List<OwnName>> in(StateDirectory directory, NodeId self) {
         return new StateFile<>(

@@ -44,7 +44,9 @@ public record Succession(
                     name, scope, NameClaim.Kind.PROJECT, true, others.rivals(scope, true));
         }
         boolean forAll =
-                held == null ? takesAllClients(scope, others) : held.kind() == NameClaim.Kind.ALL;
+                held == null
+                        ? takesAllClients(scope, rivals, others)
+                        : held.kind() == NameClaim.Kind.ALL;
         return new Succession(
                 name,
                 scope,
@@ -72,13 +74,13 @@ public record Succession(
     }
 
     private static boolean isServiceName(OwnName name) {
-        return name.service().name().equals(ServiceId.hash(name.slot().name()));
+        return NameClaim.isNameOf(NameClaim.key(name.slot().name()), name.service());
     }
 
     /// A successor gets the clients of the sets that it displaces. Without such sets, it gets all
     /// clients unless another project has the same service.
-    private static boolean takesAllClients(ServiceId scope, Contest others) {
-        List<Contest.Entry> displaced = others.rivals(scope);
+    private static boolean takesAllClients(
+            ServiceId scope, List<Contest.Entry> displaced, Contest others) {
         return displaced.isEmpty()
                 ? others.namesakes(scope).isEmpty()
                 : displaced.stream().anyMatch(it -> it.claim().kind() == NameClaim.Kind.ALL);
@@ -89,8 +91,14 @@ public record Succession(
             throws RefusedException {
         ServiceId own = name.service();
         OwnName.Slot slot = name.slot();
-        List<Contest.Entry> forgotten = cluster.ofForgotten(slot.name(), slot.network());
         String project = request.project();
+        if (isServiceName(name)) {
+            return own;
+        }
+        if (project != null && cluster.hasService(NamedAddress.ofTitle(project), slot.name())) {
+            return ServiceId.hashed(NamedAddress.ofTitle(project), slot.name());
+        }
+        List<Contest.Entry> forgotten = cluster.ofForgotten(slot.name(), slot.network());
         boolean skipsSeparate = project == null && request.allClients();
         List<NameClaim> services =
                 Stream.concat(others.holders().stream(), forgotten.stream())
@@ -101,12 +109,6 @@ public record Succession(
                                         !it.scope().equals(ServiceId.NONE)
                                                 && !own.isNamesakeOf(it.scope()))
                         .toList();
-        if (isServiceName(name)) {
-            return own;
-        }
-        if (project != null && cluster.hasService(NamedAddress.ofTitle(project), slot.name())) {
-            return ServiceId.hashed(NamedAddress.ofTitle(project), slot.name());
-        }
         if (services.isEmpty()) {
             NameClaim held = name.claim();
             return held == null ? own : held.scope();

@@ -61,8 +61,7 @@ record DnsCheck(DnsListeners listeners) {
     }
 
     /// Looks up the container's own name under our domain, which no other resolver knows. A
-    /// container
-    /// whose names may lead nowhere looks up the domain itself.
+    /// container whose names may lead nowhere looks up the domain itself.
     private @Nullable Diagnosis check(Container container, Set<String> withheld) {
         if (container.isUnnamed()) {
             return unnamed(container.address());

@@ -2,8 +2,11 @@
 package warren.agent.naming.names;
 
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.EngineContents;
 import warren.agent.membership.feature.NodeCore;
@@ -12,11 +15,10 @@ import warren.agent.membership.member.NameReplica;
 import warren.agent.naming.holder.NameHolders;
 import warren.agent.naming.holder.OwnName;
 import warren.agent.naming.holder.Succession;
-import warren.cluster.node.NamedAddress;
 import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
-import warren.control.RefusedException;
+import warren.net.IpAddress;
 
 /// Connects this node's [NameHolders] with the cluster: shows them the other nodes' claims, reports
 /// their conflicts, and carries out `warren promote`. Not thread-safe, except where noted.
@@ -48,8 +50,31 @@ final class HeldNames {
         return conflicts;
     }
 
-    NameHolders holders() {
-        return holders;
+    /// See [NameHolders#isWaiting]. Thread-safe.
+    boolean isWaiting() {
+        return holders.isWaiting();
+    }
+
+    /// What this node has to publish after the last [#decide].
+    ///
+    /// @param reservations see [ReservedServices#markers]
+    OwnMarkers markers(Set<String> reservations, Set<IpAddress> ipv4Only) {
+        Set<String> services = new LinkedHashSet<>(reservations);
+        holders.adoptedServices().forEach(it -> services.add(ServiceMarker.reservation(it)));
+        List<String> others =
+                Stream.concat(holders.markers(false).stream(), services.stream()).toList();
+        return new OwnMarkers(
+                holders.markers(true), holders.adoptions(), others, holders.withheld(), ipv4Only);
+    }
+
+    /// See [NameHolders#endConnections].
+    void endConnections() {
+        holders.endConnections();
+    }
+
+    /// See [NameHolders#removed].
+    void removed(String container) {
+        holders.removed(container);
     }
 
     /// Lets time pass, and returns whether to [#decide] again although no container has changed.
@@ -82,12 +107,6 @@ final class HeldNames {
         var report = new NameConflicts(claims.table(), claims.map());
         if (set.isEmpty()) {
             throw report.nothingToPromote(wanted).refusal();
-        }
-        String project = request.project();
-        if (project != null && !claims.table().hasProject(NamedAddress.ofTitle(project))) {
-            throw RefusedException.of(
-                    "no node has a container of the Compose project " + project,
-                    "see `docker compose ls --all`");
         }
         List<Succession> steps = holders.planPromotion(set, request, claims);
         Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));

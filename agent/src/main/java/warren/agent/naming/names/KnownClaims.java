@@ -52,6 +52,11 @@ record KnownClaims(NameTable table, NetworkMap map, Map<NodeId, List<NamedAddres
     }
 
     @Override
+    public boolean hasProject(String project) {
+        return table.hasProject(project);
+    }
+
+    @Override
     public boolean hasMajority() {
         return Member.haveMajority(map.view().members());
     }

@@ -24,7 +24,6 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.Diagnosis;
 import warren.control.Promotion;
-import warren.control.text.NameList;
 
 /// Finds the names that two sets of data have, and says which set holds them.
 record NameConflicts(NameTable table, NetworkMap map) {
@@ -62,7 +61,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
                                     title(other),
                                     nodeOf(other),
                                     new HolderProblems.Holder(
-                                            map.own().name(), holders.isRunning(own))),
+                                            List.of(map.own().name()), holders.isRunning(own))),
                             name);
                 }
             }
@@ -126,9 +125,10 @@ record NameConflicts(NameTable table, NetworkMap map) {
     /// @param isWaiting see [NameHolders#isWaiting]
     List<Diagnosis> withheld(String name, NameView client, boolean isWaiting) {
         Set<Withheld> all = new LinkedHashSet<>();
+        boolean isOwnService = client.isOwnService(name);
         for (PublishedContainer each : table.withheld(name, client.scope()::includes)) {
             ServiceId service = each.service();
-            if (client.isOwnService(name)
+            if (isOwnService
                     && (service.equals(ServiceId.NONE)
                             || client.isInOtherProject(each.address()))) {
                 continue;
@@ -194,7 +194,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
             return null;
         }
         return new HolderProblems.Holder(
-                NameList.all(nodes.stream().map(this::name).sorted().toList()),
+                nodes.stream().map(this::name).sorted().toList(),
                 nodes.stream().allMatch(it -> table.isPublishedBy(it, name)));
     }
 

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.host.Host;
@@ -18,7 +17,6 @@ import warren.agent.membership.feature.Registry;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.member.NameReplica;
-import warren.agent.naming.holder.NameHolders;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.control.PromoteRequest;
@@ -80,9 +78,9 @@ public final class NamePublisher implements Feature {
         }
     }
 
-    /// See [NameHolders#isWaiting].
-    synchronized boolean isWaiting() {
-        return held.holders().isWaiting();
+    /// See [HeldNames#isWaiting].
+    boolean isWaiting() {
+        return held.isWaiting();
     }
 
     /// Whether [#poll] must follow each change of other nodes' names.
@@ -130,18 +128,7 @@ public final class NamePublisher implements Feature {
 
     private OwnMarkers decide(List<Container> containers) {
         held.decide(containers, contents);
-        NameHolders holders = held.holders();
-        List<String> others =
-                Stream.concat(
-                                holders.markers(false).stream(),
-                                Stream.concat(
-                                                services.markers().stream(),
-                                                holders.adoptedServices().stream()
-                                                        .map(ServiceMarker::reservation))
-                                        .distinct())
-                        .toList();
-        return new OwnMarkers(
-                holders.markers(true), holders.adoptions(), others, holders.withheld(), ipv4Only);
+        return held.markers(services.markers(), ipv4Only);
     }
 
     private void publish(NetworkMap now, List<Container> containers, OwnMarkers markers) {
@@ -175,7 +162,7 @@ public final class NamePublisher implements Feature {
                 publish(now, containers, markers);
             }
         }
-        held.holders().endConnections();
+        held.endConnections();
     }
 
     /// Notes what exists in Docker, and returns whether that has changed.
@@ -200,7 +187,7 @@ public final class NamePublisher implements Feature {
     /// Releases the names of a container outside Docker, which is detached for good.
     public synchronized void removed(String container) {
         if (hasData()) {
-            held.holders().removed(container);
+            held.removed(container);
             publish();
         }
     }

@@ -46,6 +46,7 @@ final class NameTable {
         private @Nullable Map<IpAddress, PublishedContainer> containers;
 
         private final Map<IpAddress, ServiceId> services = new HashMap<>();
+        private final Map<IpAddress, Map<String, ServiceId>> adoptions = new HashMap<>();
 
         Node(NodeId id, List<NamedAddress> published) {
             this.id = id;
@@ -58,7 +59,10 @@ final class NameTable {
 
         /// The service for which a container has a name.
         ServiceId serviceOf(IpAddress address, String name) {
-            return Objects.requireNonNullElse(at(address).adoptedService(name), serviceOf(address));
+            Map<String, ServiceId> adopted =
+                    adoptions.computeIfAbsent(address, it -> at(it).adoptedServices());
+            ServiceId found = adopted.isEmpty() ? null : adopted.get(NameClaim.key(name));
+            return found == null ? serviceOf(address) : found;
         }
 
         PublishedContainer at(IpAddress address) {
@@ -79,10 +83,8 @@ final class NameTable {
     /// Changes whenever names or members change.
     private long version;
 
-    /// The reservations of the nodes that have left or were forgotten. Their containers still
-    /// exist,
-    /// so their projects' clients must not move to another project's service.
-    private Set<String> departedServices = Set.of();
+    /// Found by the first query that needs them after a change.
+    private @Nullable Set<String> departedServices;
 
     private NetworkMap map;
     private List<NamedAddress> own = List.of();
@@ -106,6 +108,7 @@ final class NameTable {
         }
 
         version++;
+        departedServices = null;
         own = nextOwn;
         others = nextOthers;
         Set<NodeId> gone = new HashSet<>(nodes.keySet());
@@ -116,13 +119,21 @@ final class NameTable {
             gone.remove(peer.id());
         }
         gone.forEach(this::remove);
-        departedServices =
-                map.view().members().stream()
-                        .filter(it -> !it.state().isListed())
-                        .flatMap(it -> others.getOrDefault(it.id(), List.of()).stream())
-                        .map(NamedAddress::name)
-                        .filter(ServiceMarker::isReservation)
-                        .collect(Collectors.toSet());
+    }
+
+    /// The reservations of the nodes that have left or were forgotten. Their containers still
+    /// exist, so their projects' clients must not move to another project's service.
+    private Set<String> departedServices() {
+        if (departedServices == null) {
+            departedServices =
+                    map.view().members().stream()
+                            .filter(it -> !it.state().isListed())
+                            .flatMap(it -> others.getOrDefault(it.id(), List.of()).stream())
+                            .map(NamedAddress::name)
+                            .filter(ServiceMarker::isReservation)
+                            .collect(Collectors.toSet());
+        }
+        return departedServices;
     }
 
     private void set(NodeId id, List<NamedAddress> published) {
@@ -389,7 +400,7 @@ final class NameTable {
         ServiceId wanted = ServiceId.hashed(project, service);
         return !wanted.equals(ServiceId.NONE)
                 && (index.containsKey(ServiceMarker.reservation(wanted))
-                        || departedServices.contains(ServiceMarker.reservation(wanted))
+                        || departedServices().contains(ServiceMarker.reservation(wanted))
                         || entries(NameEncoding.key(service)).stream()
                                 .anyMatch(
                                         it ->
@@ -400,7 +411,7 @@ final class NameTable {
     /// Whether any node has a container of this Compose project. Visits all names.
     synchronized boolean hasProject(String project) {
         String prefix = ServiceId.hash(project) + "-";
-        return Stream.concat(index.keySet().stream(), departedServices.stream())
+        return Stream.concat(index.keySet().stream(), departedServices().stream())
                 .anyMatch(it -> it.startsWith(prefix) && ServiceMarker.isReservation(it));
     }
 

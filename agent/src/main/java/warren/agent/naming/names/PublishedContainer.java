@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -107,14 +108,11 @@ public record PublishedContainer(IpAddress address, List<String> names) {
         return ServiceMarker.read(names);
     }
 
-    /// The Compose service whose place the container has taken for a name; null if there is none.
-    @Nullable ServiceId adoptedService(String name) {
+    /// The Compose services whose place the container has taken, by [NameClaim#key].
+    Map<String, ServiceId> adoptedServices() {
         return names.stream()
                 .flatMap(it -> Stream.ofNullable(NameClaim.parse(it)))
-                .filter(it -> it.key().equals(NameClaim.key(name)))
-                .map(NameClaim::scope)
-                .findFirst()
-                .orElse(null);
+                .collect(Collectors.toMap(NameClaim::key, NameClaim::scope, (first, _) -> first));
     }
 
     /// Which of the names is the Compose service; null if none is.

@@ -14,9 +14,15 @@ public final class HolderSamples {
         Set<String> names = new TreeSet<>(Set.of("db", "shop-db-1"));
         return List.of(
                 HolderProblems.withheld(
-                        "shop-db-1", "host-b", names, new HolderProblems.Holder("host-a", true)),
+                        "shop-db-1",
+                        "host-b",
+                        names,
+                        new HolderProblems.Holder(List.of("host-a"), true)),
                 HolderProblems.withheld(
-                        "db", "host-b", Set.of("db"), new HolderProblems.Holder("host-a", false)),
+                        "db",
+                        "host-b",
+                        Set.of("db"),
+                        new HolderProblems.Holder(List.of("host-a"), false)),
                 HolderProblems.withheld("db", "host-b", Set.of("db"), null),
                 HolderProblems.shared("shop-db-1", "host-a", names, List.of("host-b")),
                 HolderProblems.sharedByProjects("shop-db-1", "host-a", Set.of("db")),

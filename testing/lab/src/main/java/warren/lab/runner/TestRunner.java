@@ -63,8 +63,7 @@ public final class TestRunner {
     }
 
     /// JUnit finds the methods of a parameterized class only when it runs the class. Such a class
-    /// is
-    /// therefore listed as one test without a method, and only the tags on the class count.
+    /// is therefore listed as one test without a method, and only the tags on the class count.
     private static String fields(TestIdentifier test) {
         String method =
                 test.getSource().orElse(null) instanceof MethodSource it ? it.getMethodName() : "";
