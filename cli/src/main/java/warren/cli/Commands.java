@@ -102,7 +102,8 @@ final class Commands {
             subcommand.printHelp(console.out());
             return Exit.DONE;
         }
-        if (subcommand.equals(WireguardCommand.COMMAND)) {
+        // The first call of a record's `equals` would make every command a sixth slower.
+        if (subcommand.name().equals(WireguardCommand.COMMAND.name())) {
             return WireguardCommand.run(console, arguments);
         }
         try {

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.configcheck.ConfigCheck;
+import warren.control.AgentClient;
+import warren.control.ClusterContainer;
 import warren.control.ContainerStatus;
 import warren.control.Message;
 import warren.control.NodeRef;
@@ -23,6 +25,7 @@ import warren.control.NodeStatus;
 import warren.control.PathInfo;
 import warren.control.PeerCount;
 import warren.control.PeerStatus;
+import warren.control.Routes;
 import warren.control.SecretStatus;
 import warren.control.Status;
 import warren.control.Token;
@@ -44,11 +47,12 @@ final class Training {
                     ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
                 server.bind(UnixDomainSocketAddress.of(socket));
                 Thread.ofPlatform().daemon().start(() -> answer(server));
-                for (String command : List.of("status", "peers", "token")) {
+                for (String command : List.of("status", "peers", "containers", "token")) {
                     run(socket, command);
                     run(socket, command, "--json");
                 }
-                run(socket, "config", "show"); // `status` reads the same response
+                run(socket, "config", "show");
+                var _ = new AgentClient(socket).call(Routes.CONFIG).pending(); // as in `status`
             }
             Main.run("help");
             run(socket, "attach");
@@ -89,6 +93,8 @@ final class Training {
         String body =
                 switch (request.split(" ", 3)[1]) {
                     case "/v1/peers" -> Message.jsonText(List.of(peer()));
+                    case "/v1/containers" -> Message.jsonText(List.of(container()));
+                    case "/v1/rules", "/v1/shared" -> "[]";
                     case "/v1/token" -> new Token("none").jsonText();
                     case "/v1/config" ->
                             ConfigCheck.parse("agent.conf", List.of()).report().jsonText();
@@ -147,5 +153,19 @@ final class Training {
                 new PathInfo(PathInfo.Kind.DIRECT, null, null),
                 null,
                 false);
+    }
+
+    private static ClusterContainer container() {
+        return new ClusterContainer(
+                "c",
+                "a",
+                "0123456789abcdef",
+                "warren",
+                "10.100.0.2",
+                "running",
+                "ready",
+                false,
+                List.of("c"),
+                List.of());
     }
 }

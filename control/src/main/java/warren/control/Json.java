@@ -10,16 +10,26 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import warren.control.RecordLayout.Field;
 
 /// Records as JSON: their components are the fields of an object, in the same order. Unknown fields
 /// are ignored, so that a newer agent can send more to an older client.
 ///
-/// Jackson's own record mapping would make a command take a third longer.
+/// This class uses only Jackson's streaming API, because setting up a mapper would make a command
+/// take a third longer, and its record mapping another third.
 final class Json {
-    private static final JsonMapper MAPPER = JsonMapper.shared();
+    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /// The constant to which unrecognised enum values map, if the enum has it.
     private static final String UNKNOWN = "UNKNOWN";
@@ -28,7 +38,7 @@ final class Json {
 
     static byte[] write(Object message) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = MAPPER.createGenerator(bytes)) {
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
             write(message, out);
         }
         return bytes.toByteArray();
@@ -86,12 +96,42 @@ final class Json {
         return List.copyOf(all);
     }
 
-    private static JsonNode parse(byte[] json) throws MalformedJsonException {
-        try {
-            return MAPPER.readTree(json);
+    static JsonNode parse(byte[] json) throws MalformedJsonException {
+        try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), json)) {
+            JsonNode root = in.nextToken() == null ? NODES.missingNode() : tree(in);
+            if (in.nextToken() != null) {
+                throw new StreamReadException(in, "trailing token", in.currentTokenLocation());
+            }
+            return root;
         } catch (JacksonException e) {
             throw MalformedJsonException.of(e);
         }
+    }
+
+    /// Reads the value that starts at the current token. The parser limits the depth.
+    private static JsonNode tree(JsonParser in) {
+        return switch (in.currentToken()) {
+            case START_OBJECT -> {
+                ObjectNode object = NODES.objectNode();
+                for (String name = in.nextName(); name != null; name = in.nextName()) {
+                    in.nextToken();
+                    object.set(name, tree(in));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                ArrayNode array = NODES.arrayNode();
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    array.add(tree(in));
+                }
+                yield array;
+            }
+            case VALUE_STRING -> NODES.stringNode(in.getString());
+            case VALUE_NUMBER_INT -> NODES.numberNode(in.getBigIntegerValue());
+            case VALUE_NUMBER_FLOAT -> NODES.numberNode(in.getDoubleValue());
+            case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(in.getBooleanValue());
+            default -> NODES.nullNode();
+        };
     }
 
     private static <T> T record(Class<T> type, JsonNode object) throws MalformedJsonException {

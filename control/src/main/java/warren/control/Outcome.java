@@ -3,7 +3,6 @@ package warren.control;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
 /// The response to a request that can find its work already done. Its JSON is that of the result,
 /// with the further field `changed`.
@@ -31,7 +30,7 @@ public record Outcome<R extends Message>(@Inline @Nullable R result, boolean cha
             throws MalformedJsonException {
         boolean changed = Message.read(Flag.class, json).changed();
         // Only an unchanged outcome can lack its result.
-        boolean empty = !changed && JsonMapper.shared().readTree(json).size() == 1;
+        boolean empty = !changed && Json.parse(json).size() == 1;
         return new Outcome<>(empty ? null : Message.read(type, json), changed);
     }
 }
