@@ -39,6 +39,10 @@ final class DockerClient implements DockerApi {
     private final @Nullable Path configured;
     private final String dockerHost;
     private final InstantSource clock;
+
+    /// The result of [#versionPrefix] while an event stream is open; otherwise null.
+    private volatile @Nullable String streamVersion;
+
     private final ShareConsent consent = new ShareConsent(this::inspect);
 
     /// @param configured the `docker-socket` setting, which takes precedence
@@ -122,7 +126,8 @@ final class DockerClient implements DockerApi {
 
     private <T> T exchange(String method, String path, String body, ResponseReader<T> reader)
             throws IOException {
-        String target = versionPrefix() + path;
+        String known = streamVersion;
+        String target = (known == null ? versionPrefix() : known) + path;
         UnixHttp http = connect();
         try (http) {
             return reader.read(http.send(method, target, body.getBytes(StandardCharsets.UTF_8)));
@@ -134,8 +139,9 @@ final class DockerClient implements DockerApi {
     @Override
     public Events events() throws IOException {
         // Docker sends the headers before it subscribes; `since` replays the events in that gap.
+        String version = versionPrefix();
         String path =
-                versionPrefix()
+                version
                         + "/events?since="
                         + clock.instant().getEpochSecond()
                         + "&filters="
@@ -146,7 +152,9 @@ final class DockerClient implements DockerApi {
             http.clearTimeout();
             // Given bytes, the parser would block here to detect their encoding.
             Reader text = new InputStreamReader(events, StandardCharsets.UTF_8);
-            return new EventStream(http, JsonMapper.shared().createParser(text));
+            JsonParser json = JsonMapper.shared().createParser(text);
+            streamVersion = version;
+            return new EventStream(http, json, () -> streamVersion = null);
         } catch (IOException e) {
             http.close();
             throw failure("GET /events", e);
@@ -154,9 +162,9 @@ final class DockerClient implements DockerApi {
     }
 
     /// The daemon's own API version, such as `/v1.41`. No fixed version would do: Docker 20.10
-    /// supports at most 1.41, and 29.0 requires at least 1.44. The version is not cached, because
-    /// Docker can be replaced while the agent runs. Empty if a proxy in front of the socket hides
-    /// the version.
+    /// supports at most 1.41, and 29.0 requires at least 1.44. The version is cached only while
+    /// the event stream is open, because Docker can be replaced while the agent runs. Empty if a
+    /// proxy in front of the socket hides the version.
     private String versionPrefix() throws IOException {
         UnixHttp http = connect();
         try (http) {
@@ -170,7 +178,7 @@ final class DockerClient implements DockerApi {
         }
     }
 
-    private record EventStream(UnixHttp http, JsonParser json) implements Events {
+    private record EventStream(UnixHttp http, JsonParser json, Runnable onClose) implements Events {
         @Override
         public DockerEvent next() throws IOException {
             try {
@@ -182,6 +190,7 @@ final class DockerClient implements DockerApi {
 
         @Override
         public void close() throws IOException {
+            onClose.run();
             http.close();
         }
     }

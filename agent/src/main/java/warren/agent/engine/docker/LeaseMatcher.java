@@ -6,6 +6,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 import warren.agent.machine.container.Lease;
 import warren.net.IpAddress;
@@ -28,6 +30,11 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
 
     /// An invalid container name. Inspecting this name shows whether the API responds at all.
     private static final String NO_CONTAINER = "-";
+
+    /// A container counts as locked once the daemon has answered this many later requests.
+    private static final int LATER_REQUESTS = 10;
+
+    private static final Duration REQUEST_PAUSE = Duration.ofMillis(2);
 
     private enum State {
         LOCKED,
@@ -82,9 +89,9 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
         return name.isEmpty() ? probe(leases) : Map.of(name, State.LOCKED);
     }
 
-    /// Inspects the owners of the newest leases; an owner whose inspection times out counts as
-    /// locked. The timeout restarts with each response, so that a busy daemon is not mistaken for a
-    /// locked container.
+    /// Inspects the owners of the newest leases. An owner counts as locked if its inspection times
+    /// out, or if the daemon answers [#LATER_REQUESTS] first. Both counts restart with each owner's
+    /// response, so that a busy daemon is not mistaken for a locked container.
     private Map<String, State> probe(List<Lease> leases) throws IOException {
         Map<String, State> owners = new HashMap<>();
         leases.reversed().stream()
@@ -99,14 +106,26 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
         for (String owner : owners.keySet()) {
             background.execute(() -> responses.add(Map.entry(owner, inspect(owner))));
         }
+        Set<String> pending = new HashSet<>(owners.keySet());
         try {
-            for (int i = 0; i < owners.size(); i++) {
+            for (int later = 0; !pending.isEmpty() && later < LATER_REQUESTS; ) {
                 Map.Entry<String, State> response =
                         responses.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
                 if (response == null) {
                     break;
                 }
-                owners.put(response.getKey(), response.getValue());
+                boolean isFirst = pending.remove(response.getKey());
+                if (isFirst) {
+                    owners.put(response.getKey(), response.getValue());
+                }
+                later = isFirst ? 0 : later + 1;
+                if (response.equals(Map.entry(NO_CONTAINER, State.STOPPED)) && !pending.isEmpty()) {
+                    background.execute(
+                            () -> {
+                                LockSupport.parkNanos(REQUEST_PAUSE.toNanos());
+                                responses.add(Map.entry(NO_CONTAINER, inspect(NO_CONTAINER)));
+                            });
+                }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

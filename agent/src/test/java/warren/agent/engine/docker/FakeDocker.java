@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 import warren.agent.naming.discovery.ShareLabel;
@@ -27,6 +28,10 @@ final class FakeDocker implements DockerApi {
     Set<String> daemons = Set.of();
     Predicate<String> missing = _ -> false;
     boolean describeFails;
+
+    /// Runs before each request, with its path.
+    Consumer<String> onRequest = _ -> {};
+
     boolean refusesConnections;
 
     /// Released whenever the reader has handled everything and waits for an event.
@@ -63,6 +68,7 @@ final class FakeDocker implements DockerApi {
 
     @Override
     public Response request(String method, String path, String body) throws IOException {
+        onRequest.accept(path);
         if (method.equals("POST")) {
             started.add(path);
         }

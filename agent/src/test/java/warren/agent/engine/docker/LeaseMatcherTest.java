@@ -7,7 +7,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import warren.agent.machine.container.Lease;
 import warren.net.IpAddress;
 
@@ -61,5 +65,27 @@ class LeaseMatcherTest {
     @Test
     void aStartingDaemonGetsTheNewestLeasesFirst() throws IOException {
         assertEquals(List.of(DB, WEB, OLD), match("", "-", "old", "web", "db"));
+    }
+
+    @Test
+    @Timeout(30)
+    void aLockedContainerIsFoundWithoutTheTimeout() throws IOException {
+        Semaphore lock = new Semaphore(0);
+        docker.onRequest =
+                path -> {
+                    if (path.contains("/web/")) {
+                        lock.acquireUninterruptibly();
+                    }
+                };
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                assertEquals(
+                        List.of(WEB),
+                        new LeaseMatcher(docker, threads, Duration.ofHours(1))
+                                .match("", List.of(new Lease(WEB, "web")), Set.of()));
+            } finally {
+                lock.release();
+            }
+        }
     }
 }
