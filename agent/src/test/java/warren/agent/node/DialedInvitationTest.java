@@ -4,6 +4,7 @@ package warren.agent.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -179,5 +180,14 @@ final class DialedInvitationTest {
                                         Routes.CREATE_DIALED_INVITATION,
                                         new DialRequest(target, null)));
         assertEquals(List.of(), b.daemon().call(Routes.INVITATIONS));
+    }
+
+    @Test
+    void theNumberOfDialsIsLimited() throws IOException {
+        for (int i = 0; i < 128; i++) {
+            assertNotNull(dial(b));
+        }
+        String message = assertThrows(RefusedException.class, () -> dial(b)).getMessage();
+        assertTrue(message.contains("already dialing 128 hosts"), message);
     }
 }

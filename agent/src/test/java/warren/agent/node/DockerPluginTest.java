@@ -279,4 +279,12 @@ class DockerPluginTest extends PluginTest {
             assertTrue(refusal.contains(advice), refusal);
         }
     }
+
+    @Test
+    void aRequestOfCountlessObjectsIsRefused() throws IOException {
+        byte[] request =
+                ("{\"x\":[" + "{},".repeat(4 << 20) + "{}]}").getBytes(StandardCharsets.UTF_8);
+        String answer = agent.components().docker.answer("NetworkDriver.Join", request);
+        assertTrue(answer.contains("malformed request: Token count"), answer);
+    }
 }

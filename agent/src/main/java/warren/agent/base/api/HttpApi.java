@@ -22,11 +22,14 @@ import warren.control.Routes;
 public record HttpApi(AgentApi agent) {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
 
+    /// The largest real request is CNI's `GC`, with about 120 bytes for each container.
+    static final int BODY_LIMIT = 1 << 20;
+
     /// Starts the server. The caller must hold the agent's lock, and the socket's directory must be
     /// private.
     public static JsonServer start(
             AgentApi agent, Path socket, JsonServer.BeforeRestore restoreLock) throws IOException {
-        return JsonServer.start(socket, new HttpApi(agent)::route, restoreLock);
+        return JsonServer.start(socket, BODY_LIMIT, new HttpApi(agent)::route, restoreLock);
     }
 
     private void route(HttpRouting.Builder routing) {

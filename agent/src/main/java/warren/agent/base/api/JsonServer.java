@@ -23,10 +23,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import warren.control.RefusedException;
 
 /// An HTTP server on a Unix socket that only root may use. Each request runs on a virtual thread of
 /// its own. The server recreates its socket if something deletes it.
@@ -35,8 +35,9 @@ public final class JsonServer implements AutoCloseable {
 
     private static final int CHECK_SECONDS = 3;
 
-    /// Docker describes each port that a container publishes, in some 200 bytes.
-    private static final int BODY_LIMIT = 16 << 20;
+    /// Requests with a longer body take turns, because their parsed form can need thirty times
+    /// the memory.
+    private static final int SMALL_BODY = 8 << 10;
 
     /// Docker sends an empty `Host`, and a Unix socket has none.
     @SuppressWarnings("removal") // Helidon offers nothing in its place yet
@@ -49,6 +50,8 @@ public final class JsonServer implements AutoCloseable {
     }
 
     private final Path socket;
+    private final int bodyLimit;
+    private final Semaphore largeBody = new Semaphore(1, true);
     private final BeforeRestore beforeRestore;
     private final Consumer<HttpRouting.Builder> routing;
     private final AtomicInteger running = new AtomicInteger();
@@ -59,10 +62,14 @@ public final class JsonServer implements AutoCloseable {
     private boolean failing;
 
     private JsonServer(
-            Path socket, Consumer<HttpRouting.Builder> routing, BeforeRestore beforeRestore)
+            Path socket,
+            int bodyLimit,
+            Consumer<HttpRouting.Builder> routing,
+            BeforeRestore beforeRestore)
             throws IOException {
         this.beforeRestore = beforeRestore;
         this.socket = socket;
+        this.bodyLimit = bodyLimit;
         this.routing = routing;
         this.server = listen();
     }
@@ -70,16 +77,21 @@ public final class JsonServer implements AutoCloseable {
     /// Starts the server. An existing socket is stale, because only one agent runs, and is
     /// replaced. The directory must be private: it alone protects the socket between bind and
     /// chmod.
-    public static JsonServer start(Path socket, Consumer<HttpRouting.Builder> routing)
-            throws IOException {
-        return start(socket, routing, () -> {});
+    ///
+    /// @param bodyLimit in bytes; a longer request gets the status 413
+    public static JsonServer start(
+            Path socket, int bodyLimit, Consumer<HttpRouting.Builder> routing) throws IOException {
+        return start(socket, bodyLimit, routing, () -> {});
     }
 
     static JsonServer start(
-            Path socket, Consumer<HttpRouting.Builder> routing, BeforeRestore beforeRestore)
+            Path socket,
+            int bodyLimit,
+            Consumer<HttpRouting.Builder> routing,
+            BeforeRestore beforeRestore)
             throws IOException {
         Files.deleteIfExists(socket);
-        JsonServer server = new JsonServer(socket, routing, beforeRestore);
+        JsonServer server = new JsonServer(socket, bodyLimit, routing, beforeRestore);
         Thread.ofVirtual().name("socket-check").start(server::watchSocket);
         return server;
     }
@@ -89,9 +101,13 @@ public final class JsonServer implements AutoCloseable {
                 WebServer.builder()
                         .bindAddress(UnixDomainSocketAddress.of(socket))
                         .shutdownHook(false)
-                        .maxPayloadSize(BODY_LIMIT)
+                        .maxPayloadSize(bodyLimit)
                         .addProtocol(ANY_HOST)
-                        .routing(builder -> routing.accept(builder.addFilter(this::count)))
+                        .routing(
+                                builder ->
+                                        routing.accept(
+                                                builder.addFilter(this::count)
+                                                        .addFilter(this::takeTurns)))
                         .build();
         started.start();
         try {
@@ -109,6 +125,20 @@ public final class JsonServer implements AutoCloseable {
             chain.proceed();
         } finally {
             running.decrementAndGet();
+        }
+    }
+
+    private void takeTurns(FilterChain chain, RoutingRequest request, RoutingResponse response) {
+        if (!request.content().hasEntity()
+                || request.headers().contentLength().orElse(Long.MAX_VALUE) <= SMALL_BODY) {
+            chain.proceed();
+            return;
+        }
+        largeBody.acquireUninterruptibly();
+        try {
+            chain.proceed();
+        } finally {
+            largeBody.release();
         }
     }
 
@@ -158,11 +188,7 @@ public final class JsonServer implements AutoCloseable {
             return new byte[0];
         }
         try (InputStream stream = request.content().inputStream()) {
-            byte[] body = stream.readNBytes(BODY_LIMIT + 1);
-            if (body.length > BODY_LIMIT) {
-                throw RefusedException.of("the request is too long", null);
-            }
-            return body;
+            return stream.readAllBytes(); // Helidon enforces the limit, also for chunks
         }
     }
 

@@ -376,7 +376,9 @@ public final class DockerEngine implements AutoCloseable, Feature {
             Files.createDirectories(SOCKET_DIRECTORY);
             Files.setPosixFilePermissions(
                     SOCKET_DIRECTORY, PosixFilePermissions.fromString("rwx------"));
-            JsonServer server = JsonServer.start(SOCKET, routing -> routing.any(this::answer));
+            JsonServer server =
+                    JsonServer.start(
+                            SOCKET, DockerPlugin.BODY_LIMIT, routing -> routing.any(this::answer));
             Loop loop = host.loop("docker", watch);
             driver = new Driver(server, watch, loop);
             loop.start();

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,8 +18,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.DataSet;
@@ -41,6 +47,16 @@ import warren.net.IpPrefix;
 /// container stops.
 final class DockerPlugin {
     private static final Logger LOG = System.getLogger(DockerPlugin.class.getName());
+
+    /// Docker describes each port that a container publishes, in some 200 bytes and 20 tokens.
+    static final int BODY_LIMIT = 16 << 20;
+
+    /// A request of many tiny objects would otherwise fill the heap.
+    private static final JsonFactory REQUESTS =
+            JsonFactory.builder()
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder().maxTokenCount(BODY_LIMIT / 10).build())
+                    .build();
 
     /// The prefix of the keys of Docker's addresses.
     private static final String KEY = "(docker) ";
@@ -106,8 +122,9 @@ final class DockerPlugin {
     ///
     /// @param method such as `NetworkDriver.Join`
     String answer(String method, byte[] request) {
-        try {
-            return answer(method, JsonMapper.shared().readTree(request));
+        try (JsonParser json = REQUESTS.createParser(ObjectReadContext.empty(), request)) {
+            JsonNode tree = JsonMapper.shared().readTree(json);
+            return answer(method, Objects.requireNonNullElse(tree, MissingNode.getInstance()));
         } catch (JacksonException e) {
             return refusal(method, "malformed request: " + e.getOriginalMessage());
         } catch (IOException | IllegalArgumentException e) {

@@ -35,15 +35,16 @@ public final class ConfigCheck {
 
     /// @param required whether a missing file is a problem
     public static ConfigCheck read(Path path, boolean required) {
-        return read(path, required, UnaryOperator.identity());
+        return read(path, required, UnaryOperator.identity(), new LastParse());
     }
 
     /// @param options applies the options of `warren agent` to the values of the file
-    static ConfigCheck read(Path path, boolean required, UnaryOperator<SettingValues> options) {
+    static ConfigCheck read(
+            Path path, boolean required, UnaryOperator<SettingValues> options, LastParse parser) {
         try {
             List<String> lines =
                     !required && Files.notExists(path) ? List.of() : ParsedFile.read(path);
-            return of(ParsedFile.parse(path.toString(), lines), options);
+            return of(parser.parse(path.toString(), lines), options);
         } catch (IOException e) {
             String remedy =
                     e.getCause() instanceof AccessDeniedException

@@ -22,6 +22,7 @@ public final class RunningSettings {
     private final Path file;
     private final AgentConfig config;
     private final ConfigCheck atStart;
+    private final LastParse parser = new LastParse();
     private final boolean lacksKernelWireguard;
 
     /// @param config just loaded from `file`, with the options of `warren agent` applied
@@ -82,7 +83,7 @@ public final class RunningSettings {
     }
 
     private ConfigCheck readAgain() {
-        ConfigCheck now = ConfigCheck.read(file, false, this::withOptions);
+        ConfigCheck now = ConfigCheck.read(file, false, this::withOptions, parser);
         return lacksKernelWireguard ? now.withoutKernelWireguard() : now;
     }
 

@@ -40,6 +40,9 @@ public final class InvitationDialer {
     /// The later interval, which is well below [JoinAddress.Inbound#TIMEOUT].
     private static final long SLOW_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(12);
 
+    /// An attempt holds a platform thread for as long as its host is silent.
+    private static final int MAX_DIALS = 128;
+
     /// See [JoinServer#dialHolder].
     public interface Holders {
         boolean dial(HostPort holder, InvitationId id) throws IOException;
@@ -87,6 +90,11 @@ public final class InvitationDialer {
 
     /// Changes nothing if the file cannot be written.
     synchronized void add(InvitationId id, HostPort target) throws IOException {
+        if (dials.size() >= MAX_DIALS) {
+            throw RefusedException.of(
+                    "this node is already dialing " + MAX_DIALS + " hosts",
+                    "wait until some have joined, or revoke their invitations");
+        }
         Map<InvitationId, HostPort> next = targets();
         next.put(id, target);
         file.save(next);

@@ -187,6 +187,20 @@ class HttpApiTest {
         assertEquals(new Token("token"), new AgentCalls(socket).token());
     }
 
+    @Test
+    void refusesAnOversizedRequestHoweverItIsFramed() throws IOException {
+        String body = "{\"name\":\"db\",\"x\":[" + "{},".repeat(HttpApi.BODY_LIMIT / 3) + "{}]}";
+        for (String path : List.of("/v1/detach", "/v1/cni")) {
+            assertTrue(post(path, body).startsWith("HTTP/1.1 413"));
+            String response =
+                    say(
+                            "POST %s HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n"
+                                    .formatted(path, body.length(), body));
+            assertTrue(response.startsWith("HTTP/1.1 413"), response);
+        }
+        assertEquals(new Token("token"), new AgentCalls(socket).token());
+    }
+
     /// `socat` reads until the end, and so does `curl` if a response has no length.
     @Test
     void closesTheConnectionAfterEachResponse() throws IOException {

@@ -35,6 +35,7 @@ final class JsonServerTest {
         server =
                 JsonServer.start(
                         socket,
+                        HttpApi.BODY_LIMIT,
                         routing ->
                                 routing.any(
                                         (request, response) -> {

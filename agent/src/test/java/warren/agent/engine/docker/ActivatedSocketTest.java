@@ -27,6 +27,7 @@ class ActivatedSocketTest {
                     JsonServer _ =
                             JsonServer.start(
                                     driver,
+                                    DockerPlugin.BODY_LIMIT,
                                     routing ->
                                             routing.any(
                                                     (in, out) ->

@@ -345,7 +345,8 @@ final class CniTest {
         }
     }
 
-    /// Starting a JVM would make each call many times slower; [CniBenchmark] measures the calls.
+    /// Starting a JVM would make each call many times slower; `./dev bench wide` measures the
+    /// calls.
     @Test
     void thePluginStartsNoOtherProgram() {
         namespace("web");
