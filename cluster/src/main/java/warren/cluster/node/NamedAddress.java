@@ -3,7 +3,6 @@ package warren.cluster.node;
 
 import java.util.Comparator;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import warren.net.IpAddress;
 
 /// A container's name and IPv4 address; the IPv6 address is derived from it. Immutable.
@@ -13,9 +12,6 @@ public record NamedAddress(String name, IpAddress address) implements Comparable
     /// The longest name, including all labels and dots. It equals the DNS limit for a single label
     /// (RFC 1035 section 2.3.4).
     public static final int MAX_LENGTH = 63;
-
-    private static final Pattern NAME =
-            Pattern.compile("[a-z0-9]([a-z0-9_-]*[a-z0-9])?([.][a-z0-9]([a-z0-9_-]*[a-z0-9])?)*");
 
     private static final Comparator<NamedAddress> ORDER =
             Comparator.comparing(NamedAddress::name).thenComparing(NamedAddress::address);
@@ -32,7 +28,28 @@ public record NamedAddress(String name, IpAddress address) implements Comparable
     /// Whether this is a valid DNS name in lower case. Underscores are allowed: many container
     /// names have them, and resolvers accept them.
     public static boolean isName(String text) {
-        return text.length() <= MAX_LENGTH && NAME.matcher(text).matches();
+        if (text.length() > MAX_LENGTH) {
+            return false;
+        }
+        char previous = '.'; // no regular expression, because each pass checks every name
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            boolean fits =
+                    switch (next) {
+                        case '.' -> isAlphanumeric(previous);
+                        case '_', '-' -> previous != '.';
+                        default -> isAlphanumeric(next);
+                    };
+            if (!fits) {
+                return false;
+            }
+            previous = next;
+        }
+        return isAlphanumeric(previous);
+    }
+
+    private static boolean isAlphanumeric(char character) {
+        return (character >= 'a' && character <= 'z') || (character >= '0' && character <= '9');
     }
 
     /// The DNS form of a container's or node's name. [#isName] tells whether the result is valid.

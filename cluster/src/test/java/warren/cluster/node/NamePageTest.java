@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,5 +60,19 @@ final class NamePageTest {
         byte[] bytes = NamePage.sign(0, 1, List.of(WEB), NODE, Nodes.CLUSTER).toBytes();
         bytes[14] = '/'; // in the name
         assertNull(NamePage.parse(bytes));
+    }
+
+    @Test
+    void aNameHasLabelsThatStartAndEndWithALetterOrDigit() {
+        String label = "[a-z0-9]([a-z0-9_-]*[a-z0-9])?";
+        Random random = new Random(Long.getLong("warren.seed", 1));
+        for (int i = 0; i < 20_000; i++) {
+            String text =
+                    random.ints(random.nextInt(7), 0, 8)
+                            .mapToObj(it -> "az09._-A".substring(it, it + 1))
+                            .collect(Collectors.joining());
+            assertEquals(
+                    text.matches(label + "([.]" + label + ")*"), NamedAddress.isName(text), text);
+        }
     }
 }

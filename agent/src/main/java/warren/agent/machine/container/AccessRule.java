@@ -151,7 +151,7 @@ public record AccessRule(List<Entry> entries) {
 
     /// Whether there is no rule, or the rule is `*`.
     public static boolean admitsAll(@Nullable AccessRule rule) {
-        return rule == null || rule.toString().equals(ANYONE);
+        return rule == null || rule.entries.equals(List.of(new Entry(ANYONE, Ports.ALL)));
     }
 
     /// The normal form, which [#parse] reads.

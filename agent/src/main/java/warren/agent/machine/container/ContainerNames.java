@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import warren.cluster.node.NamedAddress;
 
 /// What DNS needs to know about one attachment of a container, as its engine reports it.
@@ -53,20 +54,26 @@ public record ContainerNames(
 
     /// The container's name and aliases as DNS has them, without those that DNS cannot have.
     public List<String> dnsNames() {
-        return Stream.concat(Stream.of(title), aliases.stream())
-                .map(name -> NamedAddress.ofTitle(name).replaceFirst("\\.$", ""))
-                .filter(ContainerNames::isDomainName)
-                .distinct()
-                .toList();
+        List<String> all = new ArrayList<>(aliases);
+        all.addFirst(title);
+        Set<String> names = new LinkedHashSet<>();
+        for (String each : all) {
+            String name = NamedAddress.ofTitle(each);
+            String relative = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+            if (isDomainName(relative)) {
+                names.add(relative);
+            }
+        }
+        return List.copyOf(names);
     }
 
     /// Whether the text has at most 253 characters, in labels of 1 to 63 (RFC 1035 section 2.3.4).
     public static boolean isDomainName(String text) {
-        return text.length() <= 253
-                && Stream.of(text.split("\\.", -1))
-                        .allMatch(
-                                label ->
-                                        !label.isEmpty()
-                                                && label.length() <= NamedAddress.MAX_LENGTH);
+        for (String label : text.split("\\.", -1)) {
+            if (label.isEmpty() || label.length() > NamedAddress.MAX_LENGTH) {
+                return false;
+            }
+        }
+        return text.length() <= 253;
     }
 }

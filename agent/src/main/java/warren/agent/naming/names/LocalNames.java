@@ -3,7 +3,6 @@ package warren.agent.naming.names;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -96,8 +96,19 @@ record LocalNames(
                 it -> names.add(new NamedAddress(NamedAddress.ofTitle(it.name()), it.address())));
         Set<NamedAddress> ofStopped = new LinkedHashSet<>(unaddressed(nextMarkers.others()));
         names.addAll(ofStopped);
-        names.sort(
-                Comparator.comparing(it -> NameEncoding.omissionOrder(it, ofStopped.contains(it))));
+        List<NamedAddress> sorted =
+                names.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        it ->
+                                                NameEncoding.omissionOrder(
+                                                        it, ofStopped.contains(it)),
+                                        TreeMap::new,
+                                        Collectors.toList()))
+                        .values()
+                        .stream()
+                        .flatMap(List::stream)
+                        .toList();
         return new LocalNames(
                 byAddress,
                 admitted.stream().collect(Collectors.toMap(Device::address, it -> it)),
@@ -105,7 +116,7 @@ record LocalNames(
                 nextMarkers,
                 unnamed,
                 awaited,
-                names.equals(published) ? published : List.copyOf(names));
+                sorted.equals(published) ? published : sorted);
     }
 
     private static List<NamedAddress> unaddressed(List<String> markers) {
