@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.ebpf.FailClosedFilters;
@@ -115,15 +116,18 @@ final class FailClosedStep {
 
     /// Attaches the filters to all of Warren's links. Call it before new links come up, because a
     /// running link drops what it sends while the kernel adds a qdisc.
-    void apply(NetworkMap map, Snapshot snapshot, Link tunnel) {
+    ///
+    /// @param quiet see [KernelStep.Links#quiet]
+    void apply(NetworkMap map, Snapshot snapshot, Link tunnel, IntPredicate quiet) {
         egressOpen = netfilter.hasFlowtable();
+        Filters earlier = attached;
         attached = null;
         if (filters == null) {
             return;
         }
         try {
             filters.setEgressOpen(egressOpen);
-            Filters present = filters.present();
+            Filters present = filters.present(earlier, quiet);
             String bypass = filters.attach(present, links(map, snapshot, tunnel, present));
             // Docker containers have a second interface on this bridge.
             if (dockerBridge != null && !map.local().containers().isEmpty()) {

@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
@@ -38,6 +40,14 @@ import warren.paths.SelectedPath;
 public final class KernelStep {
     private static final Logger LOG = System.getLogger(KernelStep.class.getName());
 
+    /// A little less than the period of full passes, so that each periodic pass reads all links.
+    private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(25);
+
+    /// @param snapshot the state before the changes of [#apply]
+    /// @param quiet tests a link's index for whether the last pass's findings about the link still
+    /// hold, because it has had no event
+    record Links(Snapshot snapshot, IntPredicate quiet) {}
+
     private final Kernel kernel;
     private final VxlanStep vxlan;
     private final FailClosedStep failClosed;
@@ -50,6 +60,7 @@ public final class KernelStep {
     private @Nullable DesiredState desired;
 
     private @Nullable Link bridge;
+    private long rereadNanos;
     private final Set<Integer> isolatedPorts = new HashSet<>();
 
     KernelStep(Kernel kernel, VxlanStep vxlan, FailClosedStep failClosed) {
@@ -66,15 +77,17 @@ public final class KernelStep {
         }
     }
 
-    /// Handles a kernel event ahead of the full pass that follows it.
-    ///
-    /// @return whether it is only about a container's link, so that this pass may wait
-    boolean changed(NetworkEvent event) {
-        comparison.invalidate();
+    /// Handles a kernel event ahead of the full pass that may follow it.
+    ContainerEvents.Concern changed(NetworkEvent event) {
+        List<Diagnosis> failures = new ArrayList<>();
         if (event instanceof NetworkEvent.LinkChanged(Link link)) {
-            isolate(link, new ArrayList<>()); // that pass reports a failure
+            isolate(link, failures);
         }
-        return containerEvents.includes(event);
+        ContainerEvents.Concern concern = containerEvents.accept(event);
+        // The pass tries again, and reports the failure.
+        return concern == ContainerEvents.Concern.NOTHING && !failures.isEmpty()
+                ? ContainerEvents.Concern.ROUTINE
+                : concern;
     }
 
     /// Whether the map differs from the applied one in more than its containers.
@@ -87,8 +100,8 @@ public final class KernelStep {
     }
 
     /// @param tunnel the index of the tunnel's interface
-    /// @return the state before these changes
-    Snapshot apply(NetworkMap map, int tunnel, List<Diagnosis> found) throws IOException {
+    Links apply(NetworkMap map, int tunnel, long nowNanos, List<Diagnosis> found)
+            throws IOException {
         Snapshot snapshot = kernel.snapshot();
         Link link = snapshot.link(tunnel);
         if (link == null) {
@@ -98,15 +111,18 @@ public final class KernelStep {
         bridge = map.local().containers().isEmpty() ? null : DockerBridge.find(snapshot);
         isolatedPorts.retainAll(
                 snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
-        containerEvents.reset(snapshot);
+        IntPredicate unchanged = containerEvents.reset(snapshot);
         snapshot.links().forEach(each -> isolate(each, found));
-        failClosed.apply(map, snapshot, link);
+        boolean rereads = desired == null || nowNanos - rereadNanos >= REREAD_NANOS;
+        rereadNanos = rereads ? nowNanos : rereadNanos;
+        IntPredicate quiet = rereads ? _ -> false : unchanged;
+        failClosed.apply(map, snapshot, link, quiet);
         NodeNetwork current = network(map, link, snapshot);
         DesiredState next = desired;
         if (next == null || !current.equals(network)) {
             next = current.desiredState();
         }
-        List<Change> changes = comparison.changes(next, snapshot, kernel);
+        List<Change> changes = comparison.changes(next, snapshot, unchanged, kernel);
         boolean disturbed = !changes.isEmpty() && next.equals(desired);
         network = current;
         desired = next;
@@ -127,7 +143,7 @@ public final class KernelStep {
                     changes.size(),
                     changes.getFirst());
         }
-        return snapshot;
+        return new Links(snapshot, quiet);
     }
 
     /// Configures the host's end of one new container, and reads nothing else.

@@ -157,8 +157,9 @@ public final class Pass {
             if (failClosed.isStarting(tunnel.snapshot)) {
                 fastPath.withdrawInherited(); // the filters would drop what 0.3.0's programs send
             }
-            Snapshot links = routes.apply(applied, tunnel.index, found);
-            fastPath.apply(applied, links, tunnel.index, failClosed.attached());
+            KernelStep.Links links = routes.apply(applied, tunnel.index, host.nanoTime(), found);
+            fastPath.apply(
+                    applied, links.snapshot(), links.quiet(), tunnel.index, failClosed.attached());
             peers.paths().routed(applied);
         } else if (attached != null) {
             routes.add(planned, attached);
@@ -261,7 +262,7 @@ public final class Pass {
     }
 
     /// See [KernelStep#changed].
-    boolean kernelChanged(NetworkEvent event) {
+    ContainerEvents.Concern kernelChanged(NetworkEvent event) {
         return routes.changed(event);
     }
 

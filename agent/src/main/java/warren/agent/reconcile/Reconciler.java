@@ -20,6 +20,7 @@ import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.peer.PathLoop;
 import warren.agent.naming.access.GrantExchange;
 import warren.agent.naming.access.GrantMessage;
+import warren.agent.reconcile.ContainerEvents.Concern;
 import warren.agent.reconcile.Pass.Scope;
 import warren.agent.reconcile.gateway.GatewayStep;
 import warren.cluster.node.NodeRecord;
@@ -107,13 +108,16 @@ public final class Reconciler implements ReconcileLoop {
                 });
     }
 
-    /// Requests a full pass. Called from any thread.
+    /// Requests a full pass if the event needs one. Called from any thread.
     public void kernelChanged(NetworkEvent event) {
         loop.offer(
                 () -> {
-                    schedule.kernelChanged(
-                            pass.kernelChanged(event), map.get().local().containers().size());
-                    reschedule();
+                    Concern concern = pass.kernelChanged(event);
+                    if (concern != Concern.NOTHING) {
+                        schedule.kernelChanged(
+                                concern == Concern.ROUTINE, map.get().local().containers().size());
+                        reschedule();
+                    }
                 });
     }
 

@@ -115,7 +115,7 @@ class ManyContainersTest {
         agents.pass(Duration.ofSeconds(5));
         node.daemon().running().components().reconciler.passNow();
         attacher.aliveChecks = 0; // each full pass checks every container
-        kernel.addLink("veth1", "veth", 1500, null);
+        kernel.addLink("wx1", "veth", 1500, null);
         agents.pass(Duration.ofMillis(500));
         assertEquals(0, attacher.aliveChecks);
         agents.pass(Duration.ofMillis(400));
@@ -124,6 +124,10 @@ class ManyContainersTest {
         kernel.addLink("br-0123456789ab", "bridge", 1500, null);
         agents.pass(Duration.ofMillis(150));
         assertEquals(2 * COUNT, attacher.aliveChecks);
+
+        kernel.addLink("veth2", "veth", 1500, null);
+        agents.pass(Duration.ofSeconds(3));
+        assertEquals(2 * COUNT, attacher.aliveChecks, "another engine's container needs no pass");
     }
 
     @Test

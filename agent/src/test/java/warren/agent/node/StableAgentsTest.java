@@ -126,6 +126,20 @@ class StableAgentsTest {
     }
 
     @Test
+    void aKnownNameIsAnsweredAtOnceAndCheckedAfterwards() {
+        String address = resolve();
+        agents.pass(Duration.ofSeconds(2));
+        int attempts = kernel.attempts;
+        var query = DnsQuery.parse(Dns.query("app.vip.warren.internal", "A"), false);
+        CompletableFuture<byte[]> response =
+                a.host().dns().answer(query, List.of(a.container()), MemoryDns::noUpstream);
+        assertTrue(response.isDone());
+        assertEquals(address, Dns.read(response.join()));
+        agents.pass(Duration.ofMillis(100));
+        assertEquals(attempts + 1, kernel.attempts);
+    }
+
+    @Test
     void aRestartNeverBringsBackADeadNodesReplica() throws IOException {
         String address = resolve();
         loseBAndCrash();

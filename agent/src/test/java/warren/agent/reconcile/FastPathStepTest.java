@@ -166,6 +166,19 @@ class FastPathStepTest {
     }
 
     @Test
+    void aPassAfterAnEventReadsOnlyTheFiltersOfThatLink() throws IOException {
+        node = new WiredNode(FastPathMode.AUTO, directory);
+        String link = WiredNode.container(LOCAL).hostInterface();
+        node.sh("tc filter add dev " + link + " egress bpf bytecode '1,6 0 0 0'");
+
+        node.passAfterEvent(WiredNode.LAN);
+        assertFast(true);
+
+        node.passAfterEvent(link);
+        assertFast(false);
+    }
+
+    @Test
     void aQdiscOrFilterKeepsItsContainerOnTheNormalPath() throws IOException {
         node = new WiredNode(FastPathMode.AUTO, directory);
         String link = WiredNode.container(LOCAL).hostInterface();

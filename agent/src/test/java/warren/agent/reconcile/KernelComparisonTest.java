@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import warren.agent.machine.host.Stubs;
@@ -22,6 +23,7 @@ class KernelComparisonTest {
     private final KernelComparison comparison = new KernelComparison();
     private DesiredState desired;
     private int reads;
+    private IntPredicate unchanged = _ -> false;
 
     private final Kernel counting =
             Stubs.of(
@@ -42,6 +44,7 @@ class KernelComparisonTest {
         desired = new DesiredState(List.of(), settings, List.of(), List.of(), List.of());
         pass().forEach(kernel::apply);
         assertEquals(List.of(), pass());
+        unchanged = _ -> true;
     }
 
     @Test
@@ -55,9 +58,10 @@ class KernelComparisonTest {
     }
 
     @Test
-    void anEventMakesTheNextPassReadAll() throws IOException {
+    void anEventMakesTheNextPassReadItsLink() throws IOException {
         disable("wr7");
-        comparison.invalidate();
+        int index = kernel.link("wr7").index();
+        unchanged = it -> it != index;
         assertEquals(List.of(enable("wr7")), pass());
     }
 
@@ -70,7 +74,7 @@ class KernelComparisonTest {
 
     private List<Change> pass() throws IOException {
         reads = 0;
-        return comparison.changes(desired, kernel.snapshot(), counting);
+        return comparison.changes(desired, kernel.snapshot(), unchanged, counting);
     }
 
     private void disable(String link) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Ports;
 import warren.agent.machine.ebpf.FastPath;
 import warren.agent.machine.firewall.AccessFilters;
+import warren.agent.machine.firewall.Clients;
 import warren.agent.machine.firewall.HostPorts;
 import warren.agent.machine.firewall.Netfilter;
 import warren.agent.machine.firewall.NftRuleset;
@@ -66,6 +68,7 @@ import warren.linux.libc.SocketCalls;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.MacAddress;
+import warren.linux.route.NetworkEvent;
 import warren.linux.route.NewLink;
 import warren.linux.route.Rtnetlink;
 import warren.linux.testing.Namespaces;
@@ -132,6 +135,7 @@ final class WiredNode implements AutoCloseable {
     private FirewallStep firewall;
     private FailClosedStep failClosed;
     private KernelStep routes;
+    private long nowNanos;
     private VxlanStep vxlan;
     private final Map<String, List<AccessFilters.Permit>> rules = new TreeMap<>();
     FastPathStep fastPath;
@@ -343,7 +347,24 @@ final class WiredNode implements AutoCloseable {
         pass(List.of(TRUSTED));
     }
 
+    /// A periodic pass, which relies on no event.
     void pass(List<IpPrefix> trusted) throws IOException {
+        nowNanos += TimeUnit.SECONDS.toNanos(30);
+        passNow(trusted);
+    }
+
+    /// A pass that follows the last one at once, because of an event about a link's filters.
+    void passAfterEvent(String link) throws IOException {
+        run(
+                () -> {
+                    var _ =
+                            routes.changed(
+                                    new NetworkEvent.SettingsChanged(kernel.link(link).index()));
+                });
+        passNow(List.of(TRUSTED));
+    }
+
+    private void passNow(List<IpPrefix> trusted) throws IOException {
         run(
                 () -> {
                     List<Diagnosis> found = new ArrayList<>();
@@ -355,9 +376,11 @@ final class WiredNode implements AutoCloseable {
                     if (vxlan.prepare(before, 0, found)) {
                         firewall.load(map.get(), admissions(), vxlan.near(), failClosed.marks());
                     }
+                    KernelStep.Links links = routes.apply(map.get(), tun.index(), nowNanos, found);
                     fastPath.apply(
                             map.get(),
-                            routes.apply(map.get(), tun.index(), found),
+                            links.snapshot(),
+                            links.quiet(),
                             tun.index(),
                             failClosed.attached());
                     assertEquals(List.of(), found);
@@ -388,8 +411,11 @@ final class WiredNode implements AutoCloseable {
                                         permits)));
         List<IpAddress> local = CONTAINERS.stream().map(IpAddress::parse).toList();
         return rules.isEmpty()
-                ? new Admissions(AccessFilters.NONE, Map.of())
-                : new Admissions(new AccessFilters(targets, local, List.of(), List.of()), Map.of());
+                ? new Admissions(AccessFilters.NONE, Map.of(), Set.of())
+                : new Admissions(
+                        new AccessFilters(targets, local, List.of(), List.of()),
+                        Map.of(),
+                        Set.of());
     }
 
     /// An entry of an access rule, with addresses in place of its name.
@@ -401,7 +427,9 @@ final class WiredNode implements AutoCloseable {
         return new AccessFilters.Permit(
                 List.of(clients).contains("*")
                         ? null
-                        : Stream.of(clients).map(IpAddress::parse).toList(),
+                        : new Clients(
+                                String.join(" ", clients),
+                                Stream.of(clients).map(IpAddress::parse).toList()),
                 ports.isEmpty()
                         ? List.of()
                         : parsed.protocols().stream()

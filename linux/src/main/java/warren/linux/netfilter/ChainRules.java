@@ -12,11 +12,11 @@ import warren.linux.netlink.PayloadWriter;
 /// Reads what the rules of one chain do.
 record ChainRules(Nftables nftables, NftChain chain) {
     // Numbers of `include/uapi/linux/netfilter.h` and `nf_tables.h`.
-    private static final int NFT_MSG_NEWCHAIN = 3;
+    static final int NFT_MSG_NEWCHAIN = 3;
     private static final int NFTA_CHAIN_POLICY = 5;
     private static final int NFTA_RULE_TABLE = 1;
-    private static final int NFTA_EXPR_DATA = 2;
-    private static final int NFTA_IMMEDIATE_DATA = 2;
+    static final int NFTA_EXPR_DATA = 2;
+    static final int NFTA_IMMEDIATE_DATA = 2;
     private static final int NFTA_DATA_VERDICT = 2;
     private static final int NFTA_VERDICT_CHAIN = 2;
     private static final byte NF_ACCEPT = 1;

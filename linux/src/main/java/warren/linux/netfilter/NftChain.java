@@ -16,12 +16,12 @@ import warren.linux.netlink.PayloadReader;
 ///     that [Nftables#chainsAt] was asked for; otherwise null
 public record NftChain(String family, String table, String name, @Nullable String filterHook) {
     // Numbers of `include/uapi/linux/netfilter.h` and `nf_tables.h`.
-    private static final Map<Integer, String> FAMILIES = Map.of(1, "inet", 2, "ip", 10, "ip6");
+    static final Map<Integer, String> FAMILIES = Map.of(1, "inet", 2, "ip", 10, "ip6");
     private static final List<String> HOOKS =
             List.of("prerouting", "input", "forward", "output", "postrouting");
     static final int NFTA_CHAIN_TABLE = 1;
     static final int NFTA_CHAIN_NAME = 3;
-    private static final int NFTA_CHAIN_HOOK = 4;
+    static final int NFTA_CHAIN_HOOK = 4;
     private static final int NFTA_CHAIN_TYPE = 7;
     private static final int NFTA_HOOK_HOOKNUM = 1;
 

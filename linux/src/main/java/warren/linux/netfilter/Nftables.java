@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.AttributeReader;
@@ -20,17 +21,19 @@ import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
 
-/// Reads the state of nftables in a network namespace, without the program `nft`. Thread-safe.
+/// Accesses nftables in a network namespace, without the program `nft`. Thread-safe.
 public final class Nftables implements AutoCloseable {
     // Numbers of `include/uapi/linux/netfilter/nfnetlink.h` and `nf_tables.h`.
     private static final int NFNL_SUBSYS_NFTABLES = 10;
+    private static final int NFNL_MSG_BATCH_BEGIN = 16;
+    private static final int NFNL_MSG_BATCH_END = 17;
     static final int NFT_MSG_GETCHAIN = 4;
-    private static final int NFT_MSG_NEWGEN = 15;
+    static final int NFT_MSG_NEWGEN = 15;
     private static final int NFT_MSG_GETGEN = 16;
     private static final int NFT_MSG_NEWOBJ = 18;
     private static final int NFT_MSG_GETOBJ = 19;
     private static final int NFT_MSG_GETFLOWTABLE = 23;
-    private static final int NFTA_GEN_ID = 1;
+    static final int NFTA_GEN_ID = 1;
     private static final int NFTA_OBJ_TABLE = 1;
     private static final int NFTA_OBJ_NAME = 2;
     private static final int NFTA_OBJ_TYPE = 3;
@@ -38,7 +41,7 @@ public final class Nftables implements AutoCloseable {
     private static final int NFTA_COUNTER_PACKETS = 2;
     private static final int NFT_OBJECT_COUNTER = 1;
     private static final int NFTA_SET_ELEM_KEY = 1;
-    private static final int NFTA_DATA_VALUE = 1;
+    static final int NFTA_DATA_VALUE = 1;
 
     private static final int NFPROTO_UNSPEC = 0;
     static final int NFPROTO_INET = 1;
@@ -158,6 +161,58 @@ public final class Nftables implements AutoCloseable {
     /// Whether an `inet` table exists and has not been flushed.
     public boolean hasRules(String table) throws IOException {
         return new TableFingerprint(this, table).hasRules();
+    }
+
+    /// Whether a chain of an `inet` table exists and has not been flushed.
+    public boolean hasRules(String table, String chain) throws IOException {
+        return !dump(TableFingerprint.NFT_MSG_GETRULE, inChain(table, chain)).isEmpty();
+    }
+
+    /// Replaces the rules of a `nat` chain of an `inet` table, in one transaction.
+    public void replaceRules(String table, String chain, List<RandomDnat> translations)
+            throws IOException {
+        String operation = "replace the rules of " + chain;
+        // The header names the subsystem, in network byte order.
+        PayloadWriter header =
+                new PayloadWriter().field16(0).field8(0).field8(NFNL_SUBSYS_NFTABLES);
+        List<NetlinkRequest> batch = new ArrayList<>();
+        batch.add(new NetlinkRequest(operation, NFNL_MSG_BATCH_BEGIN, 0, header));
+        batch.add(
+                new NetlinkRequest(
+                        operation, type(RandomDnat.NFT_MSG_DELRULE), 0, inChain(table, chain)));
+        for (RandomDnat translation : translations) {
+            for (PayloadWriter rule : translation.rules(table, chain)) {
+                batch.add(
+                        new NetlinkRequest(
+                                operation,
+                                type(RandomDnat.NFT_MSG_NEWRULE),
+                                NetlinkConstants.NLM_F_CREATE | NetlinkConstants.NLM_F_APPEND,
+                                rule));
+            }
+        }
+        // The kernel reports errors in order, so the last request's acknowledgement covers all.
+        NetlinkRequest last = batch.removeLast();
+        batch.add(
+                new NetlinkRequest(
+                        operation,
+                        last.type(),
+                        last.flags() | NetlinkConstants.NLM_F_ACK,
+                        last.payload()));
+        batch.add(new NetlinkRequest(operation, NFNL_MSG_BATCH_END, 0, header));
+        socket.executeAll(operation, batch);
+    }
+
+    /// The start of a request about the rules of a chain.
+    static PayloadWriter inChain(String table, String chain) {
+        return PayloadWriter.netfilter(NFPROTO_INET)
+                .string(TableFingerprint.NFTA_TABLE_NAME, table)
+                .string(TableFingerprint.NFTA_RULE_CHAIN, chain);
+    }
+
+    /// Like [#dump], but holds only one message at a time.
+    void scan(int message, PayloadWriter query, Consumer<NetlinkMessage> receiver)
+            throws IOException {
+        socket.scan(new NetlinkRequest("list nftables", type(message), 0, query), receiver);
     }
 
     List<NetlinkMessage> dump(int message, PayloadWriter query) throws IOException {

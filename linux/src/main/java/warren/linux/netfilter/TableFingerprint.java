@@ -61,7 +61,7 @@ final class TableFingerprint {
         tables.getFirst().values().forEach(digest::update);
         dump(Nftables.NFT_MSG_GETCHAIN, query())
                 .forEach(chain -> chain.values().forEach(digest::update));
-        dump(NFT_MSG_GETRULE, query()).forEach(this::addRule);
+        nftables.scan(NFT_MSG_GETRULE, query(), rule -> addRule(Nftables.values(rule)));
         for (Map<Integer, byte[]> set : dump(NFT_MSG_GETSET, query())) {
             if (!set.containsKey(NFTA_SET_TIMEOUT)) {
                 addSet(set.getOrDefault(NFTA_SET_NAME, EMPTY));

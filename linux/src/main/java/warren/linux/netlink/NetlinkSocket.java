@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -101,6 +102,27 @@ public final class NetlinkSocket implements AutoCloseable {
         exchange(request, NetlinkConstants.NLM_F_ACK);
     }
 
+    /// Sends several requests in one datagram, as a transaction of netfilter needs, and waits for
+    /// the first error or acknowledgement. Exactly one request must have the flag `NLM_F_ACK`.
+    ///
+    /// @throws NetlinkException if the kernel refuses any request
+    public void executeAll(String operation, List<NetlinkRequest> requests) throws IOException {
+        lock.lock();
+        try {
+            requireOpen();
+            int own = ++sequence;
+            var all = new ByteArrayOutputStream();
+            for (NetlinkRequest request : requests) {
+                all.writeBytes(encode(request, 0, own));
+            }
+            setBuffer(SocketCalls.SO_SNDBUFFORCE, SocketCalls.SO_SNDBUF, all.size());
+            send(operation, all.toByteArray());
+            collect(operation, new Response(operation, own, port));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Sends a request for one object, and returns the messages before the acknowledgement.
     ///
     /// @throws NetlinkException if the kernel refuses
@@ -166,14 +188,18 @@ public final class NetlinkSocket implements AutoCloseable {
     /// Sets how many bytes of events the kernel buffers before it drops some; above the system
     /// limit if permitted. The kernel rounds the number.
     public void receiveBuffer(int bytes) throws IOException {
+        setBuffer(SocketCalls.SO_RCVBUFFORCE, SocketCalls.SO_RCVBUF, bytes);
+    }
+
+    private void setBuffer(int forced, int limited, int bytes) throws IOException {
         lock.lock();
         try {
             requireOpen();
             int level = SocketCalls.SOL_SOCKET;
-            if (SocketCalls.setsockopt(fd.number(), level, SocketCalls.SO_RCVBUFFORCE, bytes) < 0) {
+            if (SocketCalls.setsockopt(fd.number(), level, forced, bytes) < 0) {
                 Outcome.check(
-                        SocketCalls.setsockopt(fd.number(), level, SocketCalls.SO_RCVBUF, bytes),
-                        "setsockopt SO_RCVBUF");
+                        SocketCalls.setsockopt(fd.number(), level, limited, bytes),
+                        "setsockopt SO_RCVBUF/SO_SNDBUF");
             }
         } finally {
             lock.unlock();
@@ -187,11 +213,23 @@ public final class NetlinkSocket implements AutoCloseable {
     ///     waiting events too, because only then does the kernel deliver again. Every later change
     ///     is an event again, or another `ENOBUFS`
     public NetlinkMessage.@Nullable Batch receive() throws IOException {
+        return receive(true);
+    }
+
+    /// Like [#receive], but returns null at once if no event is waiting.
+    public NetlinkMessage.@Nullable Batch receiveWaiting() throws IOException {
+        return receive(false);
+    }
+
+    private NetlinkMessage.@Nullable Batch receive(boolean blocks) throws IOException {
         lock.lock();
         try {
             while (!closed) {
-                if (awaitReadable(-1)) {
+                if (awaitReadable(blocks ? -1 : 0)) {
                     return NetlinkMessage.parse(receiveDatagram());
+                }
+                if (!blocks) {
+                    break;
                 }
             }
             return null;
@@ -262,22 +300,27 @@ public final class NetlinkSocket implements AutoCloseable {
 
     @GuardedBy("lock")
     private void send(NetlinkRequest request, int mode, int own) throws IOException {
+        send(request.operation(), encode(request, mode, own));
+    }
+
+    private byte[] encode(NetlinkRequest request, int mode, int own) {
         byte[] payload = request.payload().toByteArray();
-        byte[] message =
-                NetlinkMessage.encode(
-                        request.type(),
-                        request.flags() | mode | NetlinkConstants.NLM_F_REQUEST,
-                        own,
-                        port,
-                        payload);
+        int flags = request.flags() | mode | NetlinkConstants.NLM_F_REQUEST;
+        byte[] message = NetlinkMessage.encode(request.type(), flags, own, port, payload);
+        Arrays.fill(payload, (byte) 0);
+        return message;
+    }
+
+    /// Wipes the datagram, which may hold keys.
+    @GuardedBy("lock")
+    private void send(String operation, byte[] datagram) throws IOException {
         try (Arena call = Arena.ofConfined()) {
-            var data = call.allocateFrom(JAVA_BYTE, message);
+            var data = call.allocateFrom(JAVA_BYTE, datagram);
             int sent = SocketCalls.sendto(fd.number(), data, 0, MemorySegment.NULL);
             data.fill((byte) 0);
-            Outcome.check(sent, request.operation());
+            Outcome.check(sent, operation);
         } finally {
-            Arrays.fill(payload, (byte) 0);
-            Arrays.fill(message, (byte) 0);
+            Arrays.fill(datagram, (byte) 0);
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netlink;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -64,6 +65,11 @@ public final class PayloadWriter {
         buffer[at] = (byte) (value >>> 8);
         buffer[at + 1] = (byte) value;
         return this;
+    }
+
+    /// A `__be32`, as all numbers of nftables are.
+    public PayloadWriter big32(int type, int value) {
+        return bytes(type, ByteBuffer.allocate(Integer.BYTES).putInt(value).array());
     }
 
     public PayloadWriter u32(int type, int value) {

@@ -26,14 +26,17 @@ public sealed interface NetworkEvent {
 
     record NeighbourRemoved(Neighbour neighbour) implements NetworkEvent {}
 
+    /// A setting of [NetworkMonitor.Topic#SETTINGS] has changed or was set up for a new link, or a
+    /// qdisc or filter has changed. A new link's own event follows later.
+    ///
+    /// @param link its index; not positive if the change concerns all links
+    record SettingsChanged(int link) implements NetworkEvent {}
+
     /// Something changed that no other event describes: list everything again.
     enum Resync implements NetworkEvent {
         /// There were more events than the socket can hold (`ENOBUFS`).
         OVERFLOW,
         /// An event was not understood.
-        MALFORMED,
-        /// A setting of [NetworkMonitor.Topic#SETTINGS] has changed or was set up for a new link,
-        /// or a qdisc or filter has changed.
-        SETTINGS
+        MALFORMED
     }
 }

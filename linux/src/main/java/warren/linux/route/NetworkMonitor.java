@@ -9,6 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
+import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.NetlinkConstants;
 import warren.linux.netlink.NetlinkMessage;
 import warren.linux.netlink.NetlinkRequest;
@@ -148,14 +149,28 @@ public final class NetworkMonitor implements AutoCloseable {
                     event(in, NeighbourCodec::decode, NetworkEvent.NeighbourChanged::new);
             case RtnetlinkConstants.RTM_DELNEIGH ->
                     event(in, NeighbourCodec::decode, NetworkEvent.NeighbourRemoved::new);
-            case RtnetlinkConstants.RTM_NEWNETCONF,
-                    RtnetlinkConstants.RTM_NEWQDISC,
+            case RtnetlinkConstants.RTM_NEWNETCONF ->
+                    event(in, NetworkMonitor::linkOfSettings, NetworkEvent.SettingsChanged::new);
+            case RtnetlinkConstants.RTM_NEWQDISC,
                     RtnetlinkConstants.RTM_DELQDISC,
                     RtnetlinkConstants.RTM_NEWTFILTER,
                     RtnetlinkConstants.RTM_DELTFILTER ->
-                    NetworkEvent.Resync.SETTINGS;
+                    event(in, NetworkMonitor::linkOfFilter, NetworkEvent.SettingsChanged::new);
             default -> null;
         };
+    }
+
+    /// Reads a `struct netconfmsg` and its attributes.
+    private static Integer linkOfSettings(PayloadReader in) {
+        in.skip(4);
+        AttributeReader attributes = in.attributes();
+        return attributes.seek(RtnetlinkConstants.NETCONFA_IFINDEX) ? attributes.u32() : 0;
+    }
+
+    /// Reads a `struct tcmsg`.
+    private static Integer linkOfFilter(PayloadReader in) {
+        in.skip(4);
+        return in.field32();
     }
 
     private static <T> @Nullable NetworkEvent event(

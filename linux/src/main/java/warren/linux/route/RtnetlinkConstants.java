@@ -25,6 +25,7 @@ public final class RtnetlinkConstants {
     static final int RTM_NEWTFILTER = 44;
     static final int RTM_DELTFILTER = 45;
     static final int RTM_NEWNETCONF = 80;
+    static final int NETCONFA_IFINDEX = 1;
 
     static final int AF_BRIDGE = 7;
 

@@ -27,6 +27,8 @@ final class NetlinkNumbersTest {
                     "warren.linux.netfilter.NftChain",
                     "warren.linux.netfilter.TableFingerprint",
                     "warren.linux.netfilter.ChainRules",
+                    "warren.linux.netfilter.NftMonitor",
+                    "warren.linux.netfilter.RandomDnat",
                     "warren.linux.conntrack.ConnectionTable",
                     "warren.linux.sockdiag.SocketDiag",
                     "warren.linux.sockdiag.TcpConnections",
@@ -34,7 +36,7 @@ final class NetlinkNumbersTest {
                     "warren.linux.namespace.NetworkNamespace");
 
     private static final Set<String> OUR_OWN =
-            Set.of("RTPROT_WARREN", "NLA_MAX_LENGTH", "OPEN", "ID_BYTES");
+            Set.of("RTPROT_WARREN", "NLA_MAX_LENGTH", "OPEN", "ID_BYTES", "RECEIVE_BUFFER");
 
     @Test
     void everyConstantHasTheValueOfTheKernelHeaders() throws Exception {

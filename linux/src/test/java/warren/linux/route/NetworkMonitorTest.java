@@ -102,7 +102,9 @@ class NetworkMonitorTest {
                         .run(() -> NetworkMonitor.open(Set.of(Topic.SETTINGS, Topic.LINKS)))) {
             here.namespace().run(() -> setting.write(0));
             here.ip("link set lo mtu 1400"); // so that some event arrives
-            assertEquals(NetworkEvent.Resync.SETTINGS, monitor.receive());
+            assertTrue(
+                    assertInstanceOf(NetworkEvent.SettingsChanged.class, monitor.receive()).link()
+                            < 0);
         }
     }
 

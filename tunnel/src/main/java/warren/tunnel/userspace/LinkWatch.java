@@ -87,7 +87,8 @@ final class LinkWatch implements AutoCloseable {
                     NetworkEvent.RuleRemoved _ ->
                     control.followRoutes();
             case NetworkEvent.NeighbourChanged _,
-                    NetworkEvent.NeighbourRemoved _ -> {} // not subscribed to
+                    NetworkEvent.NeighbourRemoved _,
+                    NetworkEvent.SettingsChanged _ -> {} // not subscribed to
         }
     }
 

@@ -570,16 +570,17 @@ public final class Containers {
     ///
     /// @param present the names of the host's links
     public void sweep(Collection<String> present, int mtu) throws IOException {
+        Set<String> links = Set.copyOf(present);
         List<Container> gone = new ArrayList<>();
         for (Container container : attached.values()) {
-            if (!attacher.isAlive(container)) {
+            boolean hasLink = container.isDocker() && links.contains(container.hostInterface());
+            if (!hasLink && !attacher.isAlive(container)) {
                 LOG.log(Level.INFO, "container is gone name={0}", container.name());
                 gone.add(container);
             }
         }
         removeLinks(gone.stream().map(Container::name).toList());
         gone.stream().filter(it -> it.isDocker()).forEach(it -> unlinked.put(it.name(), it));
-        Set<String> links = Set.copyOf(present);
         for (Container container : attached.values()) {
             if (!links.contains(container.hostInterface())) {
                 reattach(container, mtu);

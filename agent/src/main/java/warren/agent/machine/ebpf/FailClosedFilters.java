@@ -4,6 +4,7 @@ package warren.agent.machine.ebpf;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.ebpf.Filters.Slot;
 import warren.agent.machine.kernel.NodeNetwork;
@@ -33,8 +34,9 @@ public final class FailClosedFilters implements AutoCloseable {
         return new FailClosedFilters(Programs.load("fail_closed"));
     }
 
-    public Filters present() throws IOException {
-        return new Filters(programs.tc());
+    /// @param quiet tests a link's index for whether its filters are still as in `earlier`
+    public Filters present(@Nullable Filters earlier, IntPredicate quiet) throws IOException {
+        return new Filters(programs.tc(), earlier, quiet);
     }
 
     /// Makes the egress filters pass or drop the packets that the ruleset has not marked.

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.linux.bpf.BpfProgram;
@@ -75,14 +76,26 @@ public final class Filters {
     private final Map<Place, Integer> programs = new HashMap<>();
 
     Filters(TrafficControl tc) throws IOException {
+        this(tc, null, _ -> false);
+    }
+
+    /// @param quiet tests a link's index for whether its filters are still as in `earlier`
+    Filters(TrafficControl tc, @Nullable Filters earlier, IntPredicate quiet) throws IOException {
         this.tc = tc;
         for (TrafficControl.Qdisc qdisc : tc.qdiscs()) {
             int link = qdisc.link();
             switch (qdisc.kind()) {
                 case "noqueue", "noop" -> {}
                 case "clsact" -> {
-                    read(link, Direction.INGRESS, foreignIngress);
-                    read(link, Direction.EGRESS, foreignEgress);
+                    if (earlier != null
+                            && quiet.test(link)
+                            && earlier.hasQdisc(link)
+                            && !earlier.isShared(link)) {
+                        copy(link, earlier);
+                    } else {
+                        read(link, Direction.INGRESS, foreignIngress);
+                        read(link, Direction.EGRESS, foreignEgress);
+                    }
                 }
                 case "ingress" -> {
                     read(link, Direction.INGRESS, foreignIngress);
@@ -100,6 +113,17 @@ public final class Filters {
         } catch (NetlinkException e) {
             if (e.errno() != Errno.EOPNOTSUPP) {
                 throw e;
+            }
+        }
+    }
+
+    private void copy(int link, Filters earlier) {
+        withQdisc.add(link);
+        for (Slot slot : Slot.values()) {
+            Place place = new Place(link, slot);
+            Integer program = earlier.programs.get(place);
+            if (program != null) {
+                programs.put(place, program);
             }
         }
     }

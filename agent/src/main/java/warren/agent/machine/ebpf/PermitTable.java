@@ -2,8 +2,10 @@
 package warren.agent.machine.ebpf;
 
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import warren.linux.bpf.BpfMap;
 
@@ -14,7 +16,14 @@ public final class PermitTable {
     private static final byte[] UNUSED_VALUE = {0};
 
     private final BpfMap map;
-    private final Set<PermitKey> installed = new HashSet<>();
+    /// How often each entry is wanted, because the entries of a rule may overlap.
+    private final Map<PermitKey, Integer> wanted = new HashMap<>();
+
+    /// Wanted, and not in the kernel's table.
+    private final Set<PermitKey> missing = new LinkedHashSet<>();
+
+    /// In the kernel's table, and not wanted.
+    private final Set<PermitKey> surplus = new LinkedHashSet<>();
 
     PermitTable(BpfMap map) {
         this.map = map;
@@ -24,28 +33,36 @@ public final class PermitTable {
         return map.capacity();
     }
 
-    /// Deletes the entries that are not wanted, and returns them.
-    public List<PermitKey> restrict(Set<PermitKey> wanted) throws IOException {
-        List<PermitKey> unwanted = installed.stream().filter(it -> !wanted.contains(it)).toList();
+    /// Notes an entry for the next [#complete]. At most [#capacity] entries may be wanted.
+    public void want(PermitKey permit) {
+        if (wanted.merge(permit, 1, Integer::sum) == 1 && !surplus.remove(permit)) {
+            missing.add(permit);
+        }
+    }
+
+    /// Undoes one call of [#want].
+    public void release(PermitKey permit) {
+        if (wanted.computeIfPresent(permit, (_, count) -> count == 1 ? null : count - 1) == null
+                && !missing.remove(permit)) {
+            surplus.add(permit);
+        }
+    }
+
+    /// Deletes the entries that are no longer wanted, and returns them.
+    public List<PermitKey> restrict() throws IOException {
+        List<PermitKey> unwanted = List.copyOf(surplus);
         for (PermitKey permit : unwanted) {
             map.delete(permit.encode());
-            installed.remove(permit);
+            surplus.remove(permit);
         }
         return unwanted;
     }
 
-    /// Adds the entries that are missing.
-    ///
-    /// @param wanted the entries of the last successful [#restrict], at most [#capacity]
-    public void complete(Set<PermitKey> wanted) throws IOException {
-        if (installed.size() == wanted.size()) {
-            return;
-        }
-        for (PermitKey permit : wanted) {
-            if (!installed.contains(permit)) {
-                map.put(permit.encode(), UNUSED_VALUE);
-                installed.add(permit);
-            }
+    /// Adds the entries that are missing. Call it after a successful [#restrict].
+    public void complete() throws IOException {
+        for (PermitKey permit : List.copyOf(missing)) {
+            map.put(permit.encode(), UNUSED_VALUE);
+            missing.remove(permit);
         }
     }
 }

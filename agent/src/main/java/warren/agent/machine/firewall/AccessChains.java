@@ -4,23 +4,26 @@ package warren.agent.machine.firewall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.firewall.AccessFilters.Permit;
 import warren.agent.machine.firewall.AccessFilters.Target;
 import warren.agent.machine.firewall.NftScript.Hook;
 import warren.agent.machine.kernel.VxlanInterface;
+import warren.control.text.NameHash;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Writes [AccessFilters] as nftables rules. Named clients with one port or none take two hash
-/// lookups, however many rules there are. A search tree leads to each container's own chain, which
-/// has its other entries and its counter.
+/// Writes [AccessFilters] as nftables rules, whose size is that of the rules' text plus the clients
+/// that they name. A search tree leads to each container's own chain, which has its entries and its
+/// counter. All chains share one set for each name, so a new client only adds an element.
 ///
 /// Every packet from a client is checked, so that losing access also stops open connections.
 /// Packets are dropped rather than rejected, so that a new client's second SYN succeeds.
@@ -35,24 +38,19 @@ final class AccessChains {
 
     private static final int FIRST_EPHEMERAL_PORT = 32768;
 
+    /// More single ports than this for one name go into a set.
+    private static final int FEW_PORTS = 2;
+
     private static final String REPLY_CHAIN = "wr_access";
     private static final String CHAIN = "wr_clients";
     private static final String PENDING_CHAIN = "wr_pending";
     private static final String CLOSED_CHAIN = "wr_closed";
 
-    /// Precedes [#addPendingLinks] in a script that updates the loaded table.
-    static final String FLUSH_PENDING =
-            "flush chain inet " + NftRuleset.TABLE + " " + PENDING_CHAIN + "\n";
-
     /// Conntrack may take a SYN for a reply if it has an entry from the address's previous
     /// container.
     private static final String TCP_REPLY = "ct direction reply tcp flags & (syn | ack) != syn ";
 
-    private record Family(String match, int version, UnaryOperator<IpAddress> address) {
-        String type() {
-            return "ipv" + version + "_addr";
-        }
-    }
+    private record Family(String match, int version, UnaryOperator<IpAddress> address) {}
 
     private final NftScript script;
     private final AccessFilters filters;
@@ -112,11 +110,6 @@ final class AccessChains {
         addReplies(CLOSED_CHAIN);
         addExemptions(CLOSED_CHAIN);
         script.add(CLOSED_CHAIN, "$drop");
-        addPendingLinks(script, filters);
-    }
-
-    /// Fills the only chain that depends on the pending containers. Needs no variables.
-    static void addPendingLinks(NftScript script, AccessFilters filters) {
         for (Target target : filters.pending()) {
             script.add(
                     PENDING_CHAIN,
@@ -161,51 +154,11 @@ final class AccessChains {
             nodeLinks.forEach(link -> script.add(CHAIN, "iifname " + link + " jump wr_local"));
             dropSources("wr_local", filters.local());
         }
-        families.forEach(this::addLookups);
+
         addExemptions(CHAIN);
         families.forEach(this::addSearch);
         script.add(CHAIN, "$drop");
         filters.targets().forEach(target -> addChain(target, refused));
-    }
-
-    private static boolean fitsHashSet(Permit permit) {
-        return permit.sources() != null
-                && (permit.protocols().isEmpty() || permit.firstPort() == permit.lastPort());
-    }
-
-    private void addLookups(Family family) {
-        List<String> pairs = new ArrayList<>();
-        List<String> ports = new ArrayList<>();
-        for (Target target : filters.targets()) {
-            String to = family.address.apply(target.address()) + " . ";
-            for (Permit permit :
-                    target.permits().stream().filter(AccessChains::fitsHashSet).toList()) {
-                for (IpAddress source : Objects.requireNonNull(permit.sources())) {
-                    String pair = to + family.address.apply(source);
-                    if (permit.protocols().isEmpty()) {
-                        pairs.add(pair);
-                    }
-                    for (String protocol : permit.protocols()) {
-                        ports.add(pair + " . " + protocol + " . " + permit.firstPort());
-                    }
-                }
-            }
-        }
-        String type = "type %1$s . %1$s".formatted(family.type());
-        String key = "%1$s daddr . %1$s saddr".formatted(family.match);
-        addLookup(
-                "wr_allow_ports" + family.version,
-                type + " . inet_proto . inet_service",
-                key + " . meta l4proto . th dport",
-                ports);
-        addLookup("wr_allow_all" + family.version, type, key, pairs);
-    }
-
-    private void addLookup(String set, String type, String key, List<String> elements) {
-        if (!elements.isEmpty()) {
-            script.set(set, type, elements.stream());
-            script.add(CHAIN, key + " @" + set + " return");
-        }
     }
 
     private void addSearch(Family family) {
@@ -217,14 +170,23 @@ final class AccessChains {
     }
 
     private void addChain(Target target, @Nullable Map<String, Long> refused) {
-        for (Permit permit : target.permits()) {
-            if (!fitsHashSet(permit)) {
-                for (String source : sourceMatches(permit.sources())) {
-                    portMatches(permit)
-                            .forEach(port -> script.add(chain(target), source + port + "return"));
-                }
-            }
-        }
+        Map<Optional<Clients>, List<Permit>> byClients =
+                target.permits().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        it -> Optional.ofNullable(it.clients()),
+                                        LinkedHashMap::new,
+                                        Collectors.toList()));
+        byClients.forEach(
+                (clients, permits) -> {
+                    for (String source : clients.map(this::sourceMatches).orElse(List.of(""))) {
+                        portMatches(permits)
+                                .forEach(
+                                        port ->
+                                                script.add(
+                                                        chain(target), source + port + "return"));
+                    }
+                });
         addOwnConnections(target);
         if (refused == null) {
             script.add(chain(target), "$drop");
@@ -267,27 +229,62 @@ final class AccessChains {
         return first + (first == last ? "" : "-" + last);
     }
 
-    private List<String> sourceMatches(@Nullable List<IpAddress> sources) {
-        if (sources == null) {
-            return List.of("");
-        }
+    /// A name with one address needs no set. The kernel finds sets in a list, so there should be
+    /// few.
+    private List<String> sourceMatches(Clients clients) {
+        List<IpAddress> addresses = clients.addresses();
         List<String> matches = new ArrayList<>();
-        for (Family family : families) {
-            String all =
-                    sources.stream()
-                            .map(family.address)
-                            .map(String::valueOf)
-                            .collect(Collectors.joining(", "));
-            matches.add(family.match + " saddr { " + all + " } ");
+        for (Family family : addresses.isEmpty() ? List.<Family>of() : families) {
+            String field = family.match + " saddr";
+            String set = "wr_from" + family.version + "_" + clients.key();
+            if (addresses.size() > 1 && !script.hasSet(set)) {
+                script.set(set, "typeof " + field, addresses.stream().map(family.address));
+            }
+            matches.add(
+                    field
+                            + " "
+                            + (addresses.size() > 1
+                                    ? "@" + set
+                                    : family.address.apply(addresses.getFirst()))
+                            + " ");
         }
-        return sources.isEmpty() ? List.of() : matches;
+        return matches;
     }
 
-    private static List<String> portMatches(Permit permit) {
-        String range = range(permit.firstPort(), permit.lastPort());
-        return permit.protocols().isEmpty()
-                ? List.of("")
-                : permit.protocols().stream().map(it -> it + " dport " + range + " ").toList();
+    /// @param permits those of one name
+    private List<String> portMatches(List<Permit> permits) {
+        if (permits.stream().anyMatch(it -> it.protocols().isEmpty())) {
+            return List.of("");
+        }
+        List<Permit> single =
+                permits.stream().filter(it -> it.firstPort() == it.lastPort()).toList();
+        if (single.size() <= FEW_PORTS) {
+            return permits.stream().map(this::portMatch).toList();
+        }
+        List<String> ports =
+                single.stream()
+                        .flatMap(
+                                it ->
+                                        it.protocols().stream()
+                                                .map(name -> name + " . " + it.firstPort()))
+                        .toList();
+        String set = "wr_ports_" + NameHash.of(ports.toString(), 8);
+        script.set(set, "type inet_proto . inet_service", ports.stream());
+        return Stream.concat(
+                        Stream.of("meta l4proto . th dport @" + set + " "),
+                        permits.stream()
+                                .filter(it -> it.firstPort() != it.lastPort())
+                                .map(this::portMatch))
+                .toList();
+    }
+
+    private String portMatch(Permit permit) {
+        String ports = " dport " + range(permit.firstPort(), permit.lastPort()) + " ";
+        if (permit.protocols().size() == 1) {
+            return permit.protocols().getFirst() + ports;
+        }
+        script.set("wr_transports", "typeof meta l4proto", Stream.of("tcp", "udp"));
+        return "meta l4proto @wr_transports th" + ports;
     }
 
     private static String chain(Target target) {

@@ -12,7 +12,7 @@ import warren.net.IpAddress;
 /// @param local the admitted addresses that are on this node, so that no other node may use them
 /// @param quarantined this node's addresses that may not send to other nodes
 /// @param pending the containers that are closed until the agent knows their rules. They have no
-///     permits, and are not among the targets, so that they need no reload of the whole table
+///     permits, and are not among the targets, so that they need no chain of their own
 public record AccessFilters(
         List<Target> targets,
         List<IpAddress> local,
@@ -24,16 +24,20 @@ public record AccessFilters(
     /// A container with a rule.
     public record Target(String link, IpAddress address, List<Permit> permits) {}
 
-    /// @param sources null for any
+    /// @param clients null for any
     /// @param protocols `tcp`, `udp` or both; empty for all traffic, whatever the ports
     public record Permit(
-            @Nullable List<IpAddress> sources,
-            List<String> protocols,
-            int firstPort,
-            int lastPort) {}
+            @Nullable Clients clients, List<String> protocols, int firstPort, int lastPort) {
+        /// The addresses of the clients; null for any.
+        public @Nullable List<IpAddress> sources() {
+            return clients == null ? null : clients.addresses();
+        }
 
-    AccessFilters withPendingOf(AccessFilters other) {
-        return new AccessFilters(targets, local, quarantined, other.pending);
+        public boolean hasSamePortsAs(Permit other) {
+            return protocols.equals(other.protocols)
+                    && firstPort == other.firstPort
+                    && lastPort == other.lastPort;
+        }
     }
 
     /// Changes whenever the filters do. The next agent compares it with the [LoadedRuleset].

@@ -12,17 +12,40 @@ import warren.net.IpAddress;
 
 /// Configures stable addresses in the namespaces of containers. Confined to one thread.
 public interface AddressTranslator {
+    /// How an [Update] differs from the previous update of its namespace.
+    enum Change {
+        /// The rules are loaded only if they are missing.
+        NONE,
+        /// Only the replicas differ.
+        REPLICAS,
+        /// Also the stable addresses or their source addresses, or the previous state is unknown.
+        ADDRESSES;
+
+        /// @param before null if it is unknown
+        public static Change between(
+                @Nullable List<StableRules.Translation> before,
+                List<StableRules.Translation> after) {
+            if (before == null || !withoutReplicas(before).equals(withoutReplicas(after))) {
+                return ADDRESSES;
+            }
+            return before.equals(after) ? NONE : REPLICAS;
+        }
+
+        private static List<List<IpAddress>> withoutReplicas(List<StableRules.Translation> all) {
+            return all.stream().map(it -> List.of(it.address(), it.source())).toList();
+        }
+    }
+
     /// What one namespace needs.
     ///
     /// @param container any attachment in the namespace
     /// @param translations empty to remove the rules
-    /// @param changed false to load the rules only if they are missing
     /// @param keepFlows the replicas that keep their flows, for each stable address whose other
     ///     flows must move. Open TCP connections never move
     record Update(
             Container container,
             List<StableRules.Translation> translations,
-            boolean changed,
+            Change change,
             Map<IpAddress, Set<IpAddress>> keepFlows) {}
 
     /// @param onlyFlows whether the rules and routes are in place, so that only the flows remain

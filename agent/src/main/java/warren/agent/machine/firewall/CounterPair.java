@@ -11,7 +11,7 @@ import warren.net.port.FixedPorts;
 import warren.net.port.Loopback;
 
 /// Two named counters for one kind of packet, before and after the host's own filters. The
-/// difference is what those filters dropped since the table was loaded. At a hook without
+/// difference is what those filters have dropped. At a hook without
 /// [HostFilters], packets are not counted, except by `agentBeforeRouting` and its counterpart.
 enum CounterPair {
     TUNNEL_IN,

@@ -27,14 +27,15 @@ final class DropMonitor {
     private long sampledNanos;
 
     /// @param loadedAt the generation of nftables that holds these rules
-    /// @param since the generation at which the counters were reset
+    /// @param since the generation from which the counters describe the current firewall
     synchronized void watch(NftRuleset loaded, int loadedAt, int since) {
-        if (since != countingSince) {
-            losses.clear();
-        }
-        countingSince = since;
         rules = loaded;
         generation = loadedAt;
+        if (since != countingSince) {
+            countingSince = since;
+            losses.clear();
+            sampleIfDue(System.nanoTime());
+        }
     }
 
     /// Samples periodically, so that losses between calls of [#findings] get a timestamp.
@@ -97,7 +98,8 @@ final class DropMonitor {
         }
         samples.forEach(
                 (pair, sample) ->
-                        losses.computeIfAbsent(pair, _ -> new RecentLoss()).add(sample, nowNanos));
+                        losses.computeIfAbsent(pair, _ -> new RecentLoss(sample))
+                                .add(sample, nowNanos));
         return true;
     }
 

@@ -4,7 +4,10 @@ package warren.agent.machine.firewall;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.linux.netfilter.NftChain;
+import warren.linux.netfilter.NftChanges;
 import warren.linux.netfilter.Nftables;
 
 /// At which hooks other programs filter the host's own packets. Only there does Warren need one
@@ -21,13 +24,29 @@ record HostFilters(boolean input, boolean output) {
             return BOTH;
         }
         try {
-            // Source NAT at input must see probes with the tunnel's port. Docker has NAT at output.
             return new HostFilters(
-                    anyFilters(nftables, nftables.chainsAt("input", Set.of("filter", "nat"))),
-                    anyFilters(nftables, nftables.chainsAt("output", Set.of("filter", "route"))));
+                    anyFilters(nftables, atInput(nftables)),
+                    anyFilters(nftables, atOutput(nftables)));
         } catch (IOException _) { // as when a chain is deleted meanwhile
             return BOTH;
         }
+    }
+
+    /// The base chains whose rules can change the result of [#find].
+    static Set<NftChanges.Place> chains(Nftables nftables) throws IOException {
+        return Stream.concat(atInput(nftables).stream(), atOutput(nftables).stream())
+                .map(NftChanges.Place::of)
+                .collect(Collectors.toSet());
+    }
+
+    /// Source NAT at input must see probes with the tunnel's port.
+    private static List<NftChain> atInput(Nftables nftables) throws IOException {
+        return nftables.chainsAt("input", Set.of("filter", "nat"));
+    }
+
+    /// Leaves out NAT, which Docker has at this hook.
+    private static List<NftChain> atOutput(Nftables nftables) throws IOException {
+        return nftables.chainsAt("output", Set.of("filter", "route"));
     }
 
     /// Whether legacy iptables may filter. It announces no changes, so any table counts, even

@@ -11,9 +11,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.machine.process.Tool;
 import warren.linux.netfilter.NftChain;
+import warren.linux.netfilter.NftChanges;
 import warren.linux.netfilter.Nftables;
 
 /// The table `filter` of one flavour of iptables and one address family. Immutable.
@@ -72,6 +74,14 @@ record Iptables(String program) {
             }
         }
         return all;
+    }
+
+    /// Whether a change in nftables can remove Warren's rules from iptables, or make them
+    /// necessary.
+    static boolean dependsOn(NftChanges.Place place) {
+        return place.table().equals("filter")
+                && Stream.of(FORWARD, INPUT, INPUT6, OUTPUT6)
+                        .anyMatch(it -> it.involves(place.chain()));
     }
 
     /// `ip` or `ip6`, as in nftables.

@@ -13,10 +13,12 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.SandboxPaths;
+import warren.agent.machine.kernel.Change;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.linux.conntrack.Connection;
 import warren.linux.conntrack.ConnectionTable;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.netfilter.Nftables;
 import warren.linux.route.AssignedAddress;
 import warren.linux.route.Route;
 import warren.linux.route.Rtnetlink;
@@ -26,7 +28,7 @@ import warren.net.IpPrefix;
 
 /// The [AddressTranslator] of a real host. It has no state.
 public final class NamespaceTranslator implements AddressTranslator {
-    /// Each run of `nft` spends most of its time waiting for an RCU grace period.
+    /// An update spends most of its time waiting for an RCU grace period.
     private static final int THREADS = 12;
 
     private static final int TCP = 6;
@@ -92,10 +94,20 @@ public final class NamespaceTranslator implements AddressTranslator {
             StableRules.remove(namespace); // the routes have gone with the links
             return;
         }
-        if (update.changed() || !StableRules.isInstalled(namespace)) {
-            new StableRules(update.translations()).install(namespace);
+        var rules = new StableRules(update.translations());
+        try (Nftables nftables = namespace.run(Nftables::open)) {
+            boolean installs =
+                    update.change() == Change.ADDRESSES || !StableRules.isInstalled(nftables);
+            if (installs) {
+                rules.install(namespace);
+            }
+            if (installs || update.change() == Change.REPLICAS) {
+                rules.setReplicas(nftables);
+            }
+            if (installs || update.change() == Change.NONE) {
+                addRoutes(update.translations(), namespace);
+            }
         }
-        addRoutes(update.translations(), namespace);
     }
 
     /// A container on an internal network has no default route.

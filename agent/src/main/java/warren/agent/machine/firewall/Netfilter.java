@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.control.Diagnosis;
+import warren.linux.netfilter.NftChanges;
 
 /// The [PacketFilter] for nftables and iptables in the agent's network namespace.
 public final class Netfilter implements PacketFilter {
@@ -49,8 +50,11 @@ public final class Netfilter implements PacketFilter {
         if (!table.isIntact()) { // even if loading fails
             bypassed.invalidate();
         }
-        if (table.set(wanted)) {
+        NftChanges foreign = table.set(wanted);
+        if (foreign.isStructural() || foreign.mayAffect(Iptables::dependsOn)) {
             firewall.invalidate();
+        }
+        if (!foreign.isEmpty()) {
             bypassed.invalidate();
         }
         monitor.watch(wanted, table.generation(), table.countingSince());
@@ -78,6 +82,7 @@ public final class Netfilter implements PacketFilter {
 
     @Override
     public boolean pollChanges() {
+        table.save();
         monitor.sampleIfDue(System.nanoTime());
         boolean bypassedChanged = bypassed.pollLegacy();
         return table.pollLegacyFilters() || !firewall.isInstalledInLegacy() || bypassedChanged;

@@ -3,7 +3,6 @@ package warren.agent.machine.firewall;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +15,7 @@ import warren.agent.machine.kernel.Forwarding;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.machine.kernel.PolicyRules;
 import warren.linux.netfilter.NftChain;
+import warren.linux.netfilter.NftChanges;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.port.FixedPorts;
@@ -145,18 +145,22 @@ public record NftRuleset(
     }
 
     static boolean owns(NftChain chain) {
-        return chain.family().equals("inet") && chain.table().equals(TABLE);
+        return owns(NftChanges.Place.of(chain));
+    }
+
+    static boolean owns(NftChanges.Place place) {
+        return place.family().equals("inet") && place.table().equals(TABLE);
     }
 
     /// The script for `nft -f`, for a host that may have a firewall.
     ///
     /// @param missing the features that the kernel lacks
     public String text(Set<NftFeature> missing) {
-        return text(missing, HostFilters.BOTH, Map.of());
+        return content(missing, HostFilters.BOTH, Map.of()).replacement();
     }
 
     /// @param refused see [RefusedPackets]
-    String text(Set<NftFeature> missing, HostFilters host, Map<String, Long> refused) {
+    TableContent content(Set<NftFeature> missing, HostFilters host, Map<String, Long> refused) {
         boolean counted = !missing.contains(NftFeature.NAMED_COUNTERS);
         boolean probed = !missing.contains(NftFeature.PORT_REWRITING);
         boolean fib = !missing.contains(NftFeature.FIB);
@@ -215,42 +219,27 @@ public record NftRuleset(
                 && !missing.contains(NftFeature.EARLY_REJECT)) {
             unused.addTo(script);
         }
-        return NftScript.DELETE + script.text(); // one transaction
+        return script.content();
     }
 
-    /// The script that turns the `loaded` table into this one; null unless containers were only
-    /// added, or pending rules have changed. It declares the sets again, because for `add element`
-    /// and `delete element` nft first reads the sets of all other tables, which may hold large
-    /// blocklists.
-    @Nullable String updateFrom(NftRuleset loaded) {
-        List<SourceFilter> added = new ArrayList<>(containers);
-        added.removeAll(new HashSet<>(loaded.containers));
-        NftRuleset before =
+    /// Whether the two rulesets differ at most in their containers and access rules, so that the
+    /// [CounterPair]s count the same packets in both.
+    boolean hasSameNodeAs(NftRuleset other) {
+        return other.equals(
                 new NftRuleset(
                         tunnel,
                         overlay,
                         nodes,
-                        loaded.containers,
+                        other.containers,
                         borrowed,
                         ports,
                         vxlanSenders,
                         isolation,
                         hostPorts,
                         devices,
-                        access.withPendingOf(loaded.access),
-                        unused,
-                        marks);
-        boolean allKept = containers.size() == loaded.containers.size() + added.size();
-        if (!before.equals(loaded) || !allKept || loaded.containers.isEmpty()) {
-            return null;
-        }
-        NftScript script = new NftScript(Map.of(), HostFilters.BOTH);
-        SpoofingRules.addSets(script, added, List.of());
-        if (access.equals(loaded.access)) {
-            return added.isEmpty() ? null : script.text();
-        }
-        AccessChains.addPendingLinks(script, access);
-        return AccessChains.FLUSH_PENDING + script.text();
+                        other.access,
+                        other.unused,
+                        marks));
     }
 
     private Map<String, String> variables(Set<NftFeature> missing) {

@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.machine.kernel.HostNetwork;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Builds the text of the table in the syntax that every nft since 0.9.8 accepts.
+/// Builds the [TableContent] in the syntax that every nft since 0.9.8 accepts.
 ///
 /// - Each name starts with `wr_`. Identifiers cannot be quoted, and new releases add keywords.
 /// - There are no maps, sets of single values use `typeof`, and concatenations use `type`. If nft
@@ -65,15 +69,17 @@ final class NftScript {
     static final String DELETE =
             "table inet %1$s\ndelete table inet %1$s\n".formatted(NftRuleset.TABLE);
 
-    /// The branching factor of the search tree. The kernel limits the nesting of chains to 16.
-    private static final int FAN_OUT = 4;
+    /// How many bits of an address each level of a search tree decides. The kernel limits the
+    /// nesting of chains to 16.
+    private static final int BITS_PER_LEVEL = 3;
 
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
 
     private final Map<String, String> variables;
     private final HostFilters host;
-    private final StringBuilder declarations = new StringBuilder();
-    private final Map<String, StringBuilder> chains = new LinkedHashMap<>();
+    private final SequencedMap<String, Long> counters = new LinkedHashMap<>();
+    private final SequencedMap<String, TableContent.Elements> sets = new LinkedHashMap<>();
+    private final SequencedMap<String, TableContent.Chain> chains = new LinkedHashMap<>();
 
     /// @param variables what replaces each `$name` in rules
     NftScript(Map<String, String> variables, HostFilters host) {
@@ -99,73 +105,113 @@ final class NftScript {
     }
 
     void counter(String name) {
-        declarations.append("\tcounter ").append(name).append(" { }\n");
+        counter(name, 0);
     }
 
     void counter(String name, long packets) {
-        declarations.append("\tcounter " + name + " { packets " + packets + " bytes 0; }\n");
+        counters.put(name, packets);
     }
 
     /// Adds a search tree that goes to the chain for a packet's address, in place of a verdict map.
+    /// The tree branches on the bits of the addresses, so a further address changes few chains.
     ///
     /// @param root also starts the names of the tree's other chains
     /// @param field such as `ip saddr`
     /// @param chains not empty; the addresses differ only in their low 32 bits
     /// @param otherwise the verdict for any other address
     void search(String root, String field, Map<IpAddress, String> chains, String otherwise) {
-        List<IpAddress> sorted =
-                chains.keySet().stream().sorted(Comparator.comparingLong(IpAddress::low)).toList();
-        int size = Math.ceilDiv(sorted.size(), FAN_OUT);
-        for (int from = 0; from < sorted.size(); from += size) {
-            List<IpAddress> part = sorted.subList(from, Math.min(from + size, sorted.size()));
-            if (part.size() == 1) {
-                add(root, field + " " + part.getFirst() + " goto " + chains.get(part.getFirst()));
-            } else {
-                String branch = root + (from / size);
-                add(root, field + " <= " + part.getLast() + " goto " + branch);
-                var subtree = part.stream().collect(Collectors.toMap(it -> it, chains::get));
-                search(branch, field, subtree, otherwise);
-            }
+        new Search(root, field, chains, otherwise)
+                .addNode(root, chains.keySet().stream().sorted().toList());
+    }
+
+    private final class Search {
+        private final String root;
+        private final String field;
+        private final Map<IpAddress, String> leaves;
+        private final String otherwise;
+
+        Search(String root, String field, Map<IpAddress, String> leaves, String otherwise) {
+            this.root = root;
+            this.field = field;
+            this.leaves = leaves;
+            this.otherwise = otherwise;
         }
-        add(root, otherwise);
+
+        void addNode(String chain, List<IpAddress> sorted) {
+            long differing = sorted.getFirst().low() ^ sorted.getLast().low();
+            int highestBit = Long.SIZE - 1 - Long.numberOfLeadingZeros(differing | 1);
+            long mask = (1L << (highestBit / BITS_PER_LEVEL * BITS_PER_LEVEL)) - 1;
+            // By the last address of each branch's range.
+            SequencedMap<IpAddress, List<IpAddress>> branches = new LinkedHashMap<>();
+            for (IpAddress each : sorted) {
+                branches.computeIfAbsent(
+                                new IpAddress(each.bits(), each.high(), each.low() | mask),
+                                _ -> new ArrayList<>())
+                        .add(each);
+            }
+            branches.forEach(
+                    (last, members) -> {
+                        if (members.size() == 1) {
+                            add(
+                                    chain,
+                                    field
+                                            + " "
+                                            + members.getFirst()
+                                            + " goto "
+                                            + leaves.get(members.getFirst()));
+                        } else {
+                            String branch =
+                                    root
+                                            + Integer.toHexString((int) last.low())
+                                            + "_"
+                                            + Long.bitCount(mask);
+                            add(chain, field + " <= " + last + " goto " + branch);
+                            addNode(branch, members);
+                        }
+                    });
+            add(chain, otherwise);
+        }
     }
 
     /// @param type with its keyword, `type` or `typeof`
     void set(String name, String type, Stream<?> elements) {
-        String all = elements.map(String::valueOf).distinct().collect(Collectors.joining(", "));
-        String content = all.isEmpty() ? "" : " elements = { " + all + " };";
-        declarations.append("\tset " + name + " { " + type + ";" + content + " }\n");
+        SequencedSet<String> all =
+                elements.map(String::valueOf).collect(Collectors.toCollection(LinkedHashSet::new));
+        sets.put(name, new TableContent.Elements(type, all));
+    }
+
+    boolean hasSet(String name) {
+        return sets.containsKey(name);
     }
 
     /// Appends rules, one per line, to a base chain.
     void add(Hook wanted, String rules) {
         boolean merged = !host.input() && (wanted == Hook.EARLY_INPUT || wanted == Hook.LATE_INPUT);
         Hook hook = merged ? Hook.INPUT : wanted;
-        String chain = "wr_" + hook.name().toLowerCase(Locale.ROOT);
-        if (!chains.containsKey(chain)) {
-            add(chain, "type " + hook.type + "; policy accept;");
-        }
-        add(chain, rules);
+        add("wr_" + hook.name().toLowerCase(Locale.ROOT), hook.type, rules);
     }
 
     /// Appends rules, one per line, to a regular chain.
     void add(String chain, String rules) {
-        StringBuilder text = chains.computeIfAbsent(chain, _ -> new StringBuilder());
+        add(chain, null, rules);
+    }
+
+    private void add(String chain, @Nullable String hook, String rules) {
+        List<String> all =
+                chains.computeIfAbsent(chain, _ -> new TableContent.Chain(hook, new ArrayList<>()))
+                        .rules();
         VARIABLE.matcher(rules)
                 .replaceAll(match -> Matcher.quoteReplacement(value(match.group(1))))
                 .lines()
-                .forEach(rule -> text.append("\t\t").append(rule).append('\n'));
+                .forEach(all::add);
     }
 
     private String value(String variable) {
         return Objects.requireNonNull(variables.get(variable), variable);
     }
 
-    /// Creates the table, or adds to the one that is loaded.
-    String text() {
-        StringBuilder text = new StringBuilder();
-        text.append("table inet " + NftRuleset.TABLE + " {\n").append(declarations);
-        chains.forEach((name, rules) -> text.append("\tchain " + name + " {\n" + rules + "\t}\n"));
-        return text.append("}\n").toString();
+    /// Add nothing afterwards.
+    TableContent content() {
+        return new TableContent(counters, sets, chains);
     }
 }

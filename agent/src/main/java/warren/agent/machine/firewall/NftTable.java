@@ -14,14 +14,15 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.kernel.Forwarding;
 import warren.control.Diagnosis;
 import warren.control.ProblemException;
+import warren.linux.netfilter.NftChanges;
 import warren.linux.netfilter.Nftables;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Keeps the table `inet warren` loaded. It runs `nft` only when the rules change or another
-/// program changes anything in nftables; the reload also resets the [CounterPair]s. A new
-/// container only extends sets. Confined to the reconcile loop, except for [#checkSupport],
-/// [#missing], [#refused] and [#rejection].
+/// Keeps the table `inet warren` loaded. A change of the containers or their access rules updates
+/// only the sets and chains that differ. Other programs' rules cause no work here, unless they are
+/// in this table or can change its base chains. Confined to the reconcile loop, except for
+/// [#checkSupport], [#missing], [#refused] and [#rejection].
 final class NftTable implements AutoCloseable {
     private static final Logger LOG = System.getLogger(NftTable.class.getName());
 
@@ -48,21 +49,26 @@ final class NftTable implements AutoCloseable {
     private final Nft nft;
     private final Path file;
     private final RefusedPackets refused = new RefusedPackets();
-    private @Nullable Nftables nftables;
 
-    /// What the kernel held at `generation`; null if that is unknown.
-    private @Nullable LoadedRuleset loaded;
+    private final NftHistory history = new NftHistory();
 
-    private int generation;
+    /// The last table that was loaded or adopted; null if there is none, or until [#save].
+    private @Nullable LoadedRuleset saved;
 
-    /// The generation at which the table was last replaced or adopted.
+    /// The generation at which the table was last replaced or adopted, or another program last
+    /// changed its own rules.
     private int countingSince;
 
-    /// The rules of the last attempt to load; null if it failed or there was none.
-    private @Nullable NftRuleset current;
+    private record Loaded(NftRuleset rules, TableContent content) {}
+
+    /// The result of the last attempt to load; null if it failed or there was none.
+    private @Nullable Loaded current;
 
     /// The filters for which the table was last loaded.
     private HostFilters host = HostFilters.BOTH;
+
+    /// The chains on which `host` depends.
+    private Set<NftChanges.Place> hostChains = Set.of();
 
     private boolean hasFlowtable;
 
@@ -81,23 +87,30 @@ final class NftTable implements AutoCloseable {
     /// Loads the rules unless they are loaded. If they are rejected while the installed table is
     /// intact and covers them, that table stays in use and [#rejection] says so.
     ///
-    /// @return whether another program may have changed nftables since the last call
+    /// @return what other programs may have changed in nftables since the last call
     /// @throws IOException with advice; the previous rules may still apply, see [#isIntact]
     @CanIgnoreReturnValue
-    boolean set(NftRuleset wanted) throws IOException {
-        boolean changed = !isIntact() || missesLegacyFilters;
-        if (!changed && wanted.equals(current)) {
-            return false;
+    NftChanges set(NftRuleset wanted) throws IOException {
+        NftChanges foreign = history.takeForeignChanges();
+        if (!foreign.isEmpty()) {
+            countingSince = history.generation();
+        }
+        // A new base chain would also run before those of this table that have the same priority.
+        boolean isOutdated =
+                missesLegacyFilters
+                        || foreign.isStructural()
+                        || foreign.mayAffect(hostChains::contains);
+        if (history.knowsTable() && !isOutdated && update(wanted)) {
+            return foreign;
         }
         try {
-            if (changed && isDamaged()) {
+            if (foreign.places().stream().anyMatch(NftRuleset::owns)) {
                 LOG.log(Level.INFO, "another program changed the nftables ruleset; restoring it");
             }
-            if (changed || !update(wanted)) {
-                load(wanted);
-            }
+            load(wanted);
             rejection = null;
         } catch (IOException e) {
+            save();
             current = null;
             if (!keepInstalled(wanted)) {
                 rejection = null;
@@ -105,7 +118,7 @@ final class NftTable implements AutoCloseable {
             }
             rejection = RulesetProblems.outdated(e);
         }
-        return changed;
+        return NftChanges.UNKNOWN;
     }
 
     private void load(NftRuleset wanted) throws IOException {
@@ -115,65 +128,86 @@ final class NftTable implements AutoCloseable {
         List<String> links =
                 wanted.access().targets().stream().map(AccessFilters.Target::link).toList();
         int before = nftables().generation(); // first, so that no new filter goes unnoticed
+        hostChains = HostFilters.chains(nftables());
         host = HostFilters.find(nftables());
         hasFlowtable = nftables().hasFlowtable();
         missesLegacyFilters = false;
-        apply(wanted, wanted.text(missing, host, refused(links)), before);
-        countingSince = generation;
+        TableContent content = wanted.content(missing, host, refused(links));
+        nft.load(content.replacement());
+        current = new Loaded(wanted, content);
+        saved = null;
+        // After a concurrent transaction the content is unknown, and the next call loads again.
+        history.startAt(before + 1);
+        countingSince = before + 1;
+        save();
     }
 
     /// Returns false if the whole table has to be loaded.
     private boolean update(NftRuleset wanted) {
-        String script = current == null ? null : wanted.updateFrom(current);
-        try {
-            if (script != null) {
-                apply(wanted, script, generation);
-            }
-            return script != null;
-        } catch (IOException _) { // loading the table reports the reason
+        Loaded before = current;
+        if (before == null || !wanted.hasSameNodeAs(before.rules)) {
             return false;
         }
+        if (wanted.equals(before.rules)) {
+            return true;
+        }
+        TableContent content = wanted.content(missing, host, Map.of());
+        String script = content.changesFrom(before.content);
+        if (script == null) {
+            return false;
+        }
+        try {
+            if (!script.isEmpty()) {
+                nft.load(script);
+                history.updated();
+            }
+        } catch (IOException e) { // loading the table reports the reason
+            LOG.log(Level.DEBUG, "cannot update the ruleset reason={0}", e.getMessage());
+            return false;
+        }
+        current = new Loaded(wanted, content);
+        saved = null;
+        return true;
     }
 
-    /// @param before the generation that the script builds on
-    private void apply(NftRuleset wanted, String script, int before) throws IOException {
-        nft.load(script);
-        current = wanted;
-        // After a concurrent transaction the content is unknown, and the next call loads again.
-        loaded = null;
-        generation = before + 1;
-        String fingerprint = nftables().generation() == generation ? fingerprint() : null;
-        if (fingerprint != null && nftables().generation() == generation) {
-            loaded = new LoadedRuleset(fingerprint, wanted.guarantees());
-            loaded.save(file);
+    /// Saves the [LoadedRuleset] unless it is current. That reads the whole table, so an update
+    /// leaves it to a later call. Until then, the next agent cannot adopt the table.
+    void save() {
+        if (saved != null || current == null || !isIntact()) {
+            return;
+        }
+        String fingerprint = fingerprint();
+        if (fingerprint != null && isIntact()) {
+            saved = new LoadedRuleset(fingerprint, current.rules.guarantees());
+            saved.save(file);
         }
     }
 
     /// Verifies the installed table, and returns whether it covers the wanted rules. The table of
     /// a previous agent is adopted only if it does.
     private boolean keepInstalled(NftRuleset wanted) {
-        LoadedRuleset expected = loaded == null ? LoadedRuleset.read(file) : loaded;
-        if (expected == null || (loaded == null && !expected.covers(wanted))) {
+        LoadedRuleset expected = saved == null ? LoadedRuleset.read(file) : saved;
+        if (expected == null || (saved == null && !expected.covers(wanted))) {
+            history.forgetTable();
             return false;
         }
         try {
-            generation = nftables().generation();
+            int generation = nftables().generation();
+            saved = expected.fingerprint().equals(fingerprint()) ? expected : null;
+            history.startAt(generation);
             countingSince = generation;
-            loaded = expected.fingerprint().equals(fingerprint()) ? expected : null;
         } catch (IOException _) {
-            loaded = null; // the caller reports why loading failed
+            saved = null; // the caller reports why loading failed
         }
-        return loaded != null && loaded.covers(wanted);
+        if (saved == null) {
+            history.forgetTable();
+        }
+        return saved != null && saved.covers(wanted);
     }
 
     /// Whether the table is known, and nothing in nftables has changed since.
     boolean isIntact() {
-        try {
-            return loaded != null && generation == nftables().generation();
-        } catch (IOException e) {
-            LOG.log(Level.DEBUG, "cannot query nftables reason={0}", e.getMessage());
-            return false;
-        }
+        return history.isCurrent();
     }
 
     /// Whether legacy iptables has come into use since the table was loaded without its counters.
@@ -190,7 +224,7 @@ final class NftTable implements AutoCloseable {
 
     /// The generation of nftables at which the table was last loaded or verified.
     int generation() {
-        return generation;
+        return history.generation();
     }
 
     Map<String, Long> refused(List<String> links) {
@@ -226,16 +260,12 @@ final class NftTable implements AutoCloseable {
 
     void remove() throws IOException {
         nft.load(NftScript.DELETE);
+        history.forgetTable();
         Files.deleteIfExists(file);
     }
 
     private static IOException failure(IOException cause) {
         return new ProblemException(RulesetProblems.notLoaded(cause), cause);
-    }
-
-    private boolean isDamaged() {
-        String fingerprint = loaded == null ? null : fingerprint();
-        return loaded != null && fingerprint != null && !fingerprint.equals(loaded.fingerprint());
     }
 
     /// Null if it cannot be read, as when other programs keep changing nftables.
@@ -249,16 +279,12 @@ final class NftTable implements AutoCloseable {
     }
 
     private Nftables nftables() throws IOException {
-        if (nftables == null) {
-            nftables = Nftables.open();
-        }
-        return nftables;
+        return history.nftables();
     }
 
     @Override
     public void close() {
-        if (nftables != null) {
-            nftables.close();
-        }
+        save();
+        history.close();
     }
 }

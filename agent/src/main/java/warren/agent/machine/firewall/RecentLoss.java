@@ -22,9 +22,17 @@ final class RecentLoss {
         }
     }
 
-    private Sample start = new Sample(0, 0, 0);
-    private Sample latest = start;
+    private final Sample first;
+    private Sample start;
+    private Sample latest;
     private long lastLossNanos;
+
+    /// @param first the counters when the firewall was last changed
+    RecentLoss(Sample first) {
+        this.first = first;
+        this.start = first;
+        this.latest = first;
+    }
 
     void add(Sample sample, long nowNanos) {
         long quiet = nowNanos - lastLossNanos;
@@ -37,10 +45,10 @@ final class RecentLoss {
         latest = sample;
     }
 
-    /// Whether packets are lost and none has passed since the table was loaded, or during a
+    /// Whether packets are lost and none has passed since the first sample, or during a
     /// run of more than isolated losses.
     boolean isBlocked() {
-        return (lost() > 0 && latest.passed == 0) || (lost() > TOLERATED && isTotal());
+        return (lost() > 0 && latest.passed == first.passed) || (lost() > TOLERATED && isTotal());
     }
 
     boolean isLossy() {

@@ -128,7 +128,7 @@ final class SpoofingRules {
     /// Declares the sets that list the containers' links and addresses.
     ///
     /// @param otherLinks Warren's other interfaces
-    static void addSets(
+    private static void addSets(
             NftScript script, List<NftRuleset.SourceFilter> containers, List<String> otherLinks) {
         List<String> links = containers.stream().map(NftRuleset.SourceFilter::link).toList();
         if (!containers.isEmpty()) {

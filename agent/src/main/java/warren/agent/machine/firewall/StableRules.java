@@ -4,9 +4,9 @@ package warren.agent.machine.firewall;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.Nftables;
+import warren.linux.netfilter.RandomDnat;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -23,8 +23,15 @@ public record StableRules(List<Translation> translations) {
 
     private static final String TABLE = "warren_vip";
 
-    /// Flushing keeps the chains, so no packet passes unchanged during an update. The translation
-    /// comes after iptables, where a service mesh may redirect connections to its own proxy.
+    /// The chain that chooses a replica. Starting `nft` for each client would make a change of
+    /// replicas slow, so [#setReplicas] writes this chain over netlink.
+    private static final String DESTINATIONS = "wr_destination";
+
+    private static final List<String> OTHER_CHAINS =
+            List.of("wr_source", "wr_refuse", "wr_untranslated", "wr_no_reset", "wr_invalid");
+
+    /// The translation comes after iptables, where a service mesh may redirect connections to its
+    /// own proxy.
     ///
     /// The kernel chooses the source address before the translation. That address is wrong if the
     /// client has bound another one, or if a VPN sidecar's policy routing has chosen its tunnel.
@@ -34,12 +41,9 @@ public record StableRules(List<Translation> translations) {
     /// segment is dropped instead. Segments that match a socket need no translation, and pass.
     private static final String SCRIPT =
             """
-            table inet $table
-            flush table inet $table
             table inet $table {
                 chain wr_destination {
                     type nat hook output priority -95;
-                    $destinations
                 }
                 chain wr_source {
                     type nat hook postrouting priority 95;
@@ -72,58 +76,53 @@ public record StableRules(List<Translation> translations) {
         translations = List.copyOf(translations);
     }
 
-    public void install(NetworkNamespace namespace) throws IOException {
+    /// Loads all rules but those of [#setReplicas], which stay as they are.
+    void install(NetworkNamespace namespace) throws IOException {
         Nft.SYSTEM.loadIn(namespace, script());
-    }
-
-    /// False also if a program in the container has flushed the table.
-    public static boolean isInstalled(NetworkNamespace namespace) throws IOException {
-        try (Nftables nftables = namespace.run(Nftables::open)) {
-            return nftables.hasRules(TABLE);
-        }
-    }
-
-    public static void remove(NetworkNamespace namespace) throws IOException {
-        if (isInstalled(namespace)) {
-            Nft.SYSTEM.loadIn(namespace, "delete table inet " + TABLE + "\n");
-        }
-    }
-
-    String script() {
-        List<Translation> served =
-                translations.stream().filter(it -> !it.replicas.isEmpty()).toList();
-        return SCRIPT.replace("$table", TABLE)
-                .replace(
-                        "$destinations",
-                        served.stream()
-                                .map(StableRules::destinationRule)
-                                .collect(Collectors.joining("\n")))
-                .replace(
-                        "$sources",
-                        served.stream()
-                                .map(StableRules::sourceRule)
-                                .collect(Collectors.joining("\n")))
-                .replace(
-                        "$addresses",
-                        translations.stream()
-                                .map(it -> it.address.toString())
-                                .collect(Collectors.joining(", ")))
-                .replace("$range", RANGE.toString());
     }
 
     /// The choice is random. With round robin, a client that alternates between two ports would
     /// always reach the same replica on each port.
-    private static String destinationRule(Translation translation) {
-        List<IpAddress> replicas = translation.replicas;
-        String choices =
-                IntStream.range(0, replicas.size())
-                        .mapToObj(i -> i + " : " + replicas.get(i))
-                        .collect(Collectors.joining(", "));
-        String target =
-                replicas.size() == 1
-                        ? replicas.getFirst().toString()
-                        : "numgen random mod " + replicas.size() + " map { " + choices + " }";
-        return "ip daddr " + translation.address + " dnat ip to " + target;
+    void setReplicas(Nftables nftables) throws IOException {
+        nftables.replaceRules(
+                TABLE,
+                DESTINATIONS,
+                translations.stream().map(it -> new RandomDnat(it.address, it.replicas)).toList());
+    }
+
+    /// False also if a program in the container has flushed the table.
+    static boolean isInstalled(Nftables nftables) throws IOException {
+        return nftables.hasRules(TABLE, "wr_untranslated");
+    }
+
+    public static void remove(NetworkNamespace namespace) throws IOException {
+        try (Nftables nftables = namespace.run(Nftables::open)) {
+            if (isInstalled(nftables)) {
+                Nft.SYSTEM.loadIn(namespace, "delete table inet " + TABLE + "\n");
+            }
+        }
+    }
+
+    /// Declares the chains first, because `flush` fails for a chain that does not exist.
+    String script() {
+        String table =
+                SCRIPT.replace("$table", TABLE)
+                        .replace(
+                                "$sources",
+                                translations.stream()
+                                        .map(StableRules::sourceRule)
+                                        .collect(Collectors.joining("\n")))
+                        .replace(
+                                "$addresses",
+                                translations.stream()
+                                        .map(it -> it.address.toString())
+                                        .collect(Collectors.joining(", ")))
+                        .replace("$range", RANGE.toString());
+        return table
+                + OTHER_CHAINS.stream()
+                        .map(it -> "flush chain inet " + TABLE + " " + it + "\n")
+                        .collect(Collectors.joining())
+                + table;
     }
 
     private static String sourceRule(Translation translation) {

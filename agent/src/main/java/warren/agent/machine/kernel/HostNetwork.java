@@ -137,13 +137,18 @@ public final class HostNetwork implements Underlay {
     /// Whether a link leads only to this host's containers or virtual machines, judging by its name
     /// or, for a bridge, by its ports.
     private boolean isInner(Link link) {
-        return NOT_UNDERLAY.matcher(link.name()).matches()
+        return hasInnerName(link)
                 || ("bridge".equals(link.kind())
                         && !hasDefaultRoute(link.index())
                         && snapshot.links().stream()
                                 .filter(port -> port.master() == link.index())
                                 .map(port -> String.valueOf(port.kind()))
                                 .allMatch(INNER_KINDS::contains));
+    }
+
+    /// Whether a link is no part of the underlay, whatever its state and its ports.
+    public static boolean hasInnerName(Link link) {
+        return NOT_UNDERLAY.matcher(link.name()).matches();
     }
 
     /// Whether a firewall rule can match this interface name. nft has no escape for quotes, and

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
 import warren.agent.membership.map.NetworkMap;
@@ -63,6 +64,15 @@ final class AccessFindings {
             }
         }
         survey.nodeNames().forEach(it -> found.add(namesNode(it, survey.targets())));
+        List<String> closed =
+                access.inForce().overLimit().stream()
+                        .flatMap(it -> Stream.ofNullable(map.container(it)))
+                        .map(Container::title)
+                        .sorted()
+                        .toList();
+        if (!closed.isEmpty()) {
+            found.add(overLimit(closed));
+        }
         List<IpAddress> quarantined = access.inForce().filters().quarantined();
         for (var holder : survey.stale().entrySet()) {
             holder.getValue().stream()
@@ -105,6 +115,18 @@ final class AccessFindings {
                 .of(refusal + " on node " + node)
                 .because("the agent on " + node + " has not confirmed the address")
                 .fix("check the agent on " + node, "warren status");
+    }
+
+    static Diagnosis overLimit(List<String> containers) {
+        return ProblemCode.RULE_INCOMPLETE
+                .of(
+                        "this node's access rules are too large, so no client can reach "
+                                + NameList.of(containers, NAMES_SHOWN))
+                .because(
+                        "the rules of one node may have %d entries and clients in total"
+                                .formatted(Admissions.LIMIT))
+                .fix(
+                        "list fewer names in the rules, or move some protected containers to another node");
     }
 
     static Diagnosis namesNode(Client client, Map<Client, Set<String>> targets) {

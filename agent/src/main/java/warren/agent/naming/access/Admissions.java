@@ -3,6 +3,7 @@ package warren.agent.naming.access;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,6 +16,7 @@ import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.Ports;
 import warren.agent.machine.firewall.AccessFilters;
+import warren.agent.machine.firewall.Clients;
 import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.names.ServiceDirectory;
@@ -22,14 +24,21 @@ import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
+import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
 /// Which addresses this node's rules admit, and which of its own may not send to other nodes.
 /// An immutable function of the map, the grants and the clients' Compose services.
 ///
 /// @param grants the admitted names on other nodes, by the node that issued their grants
-public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> grants) {
-    static final Admissions NONE = new Admissions(AccessFilters.NONE, Map.of());
+/// @param overLimit the addresses of the containers that are closed because of [#LIMIT]
+public record Admissions(
+        AccessFilters filters, Map<NodeId, Set<NamedAddress>> grants, Set<IpAddress> overLimit) {
+    static final Admissions NONE = new Admissions(AccessFilters.NONE, Map.of(), Set.of());
+
+    /// The limit for the sum of all rules' entries and the clients of each name that they list. It
+    /// keeps the ruleset within the agent's memory.
+    static final int LIMIT = 50_000;
 
     /// @param local the names on this node that rules mention
     /// @param held the grants that this node holds, by issuer
@@ -46,49 +55,77 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
                 admitted.stream()
                         .sorted()
                         .collect(Collectors.groupingBy(it -> Client.of(it, overlay)));
-        Map<ClientSelector, List<IpAddress>> selected = new HashMap<>();
+        Map<ClientSelector, Clients> selected = new HashMap<>();
         List<AccessFilters.Target> targets = new ArrayList<>();
         List<AccessFilters.Target> pending = new ArrayList<>();
+        Set<IpAddress> overLimit = new HashSet<>();
+        int room = LIMIT;
         for (Container container : map.local().containers()) {
             AccessRule rule = container.rule();
             if (container.rulePending()) {
-                pending.add(
-                        new AccessFilters.Target(
-                                container.hostInterface(), container.address(), List.of()));
+                pending.add(target(container, List.of()));
             } else if (rule != null) {
+                Map<ClientSelector, Clients> added = new HashMap<>();
                 List<AccessFilters.Permit> permits = new ArrayList<>();
                 for (AccessRule.Entry entry : rule.entries()) {
-                    List<IpAddress> sources =
-                            entry.isForAnyone()
-                                    ? null
-                                    : selected.computeIfAbsent(
-                                            ClientSelector.of(entry, container, overlay),
-                                            it -> select(it, clients, services));
+                    Clients sources = null;
+                    if (!entry.isForAnyone()) {
+                        var selector = ClientSelector.of(entry, container, overlay);
+                        sources =
+                                (selected.containsKey(selector) ? selected : added)
+                                        .computeIfAbsent(
+                                                selector, it -> select(it, clients, services));
+                    }
                     permits.add(permit(sources, entry.ports()));
                 }
-                targets.add(
-                        new AccessFilters.Target(
-                                container.hostInterface(), container.address(), permits));
+                int size =
+                        permits.size()
+                                + added.values().stream()
+                                        .mapToInt(it -> it.addresses().size())
+                                        .sum();
+                if (size > room) {
+                    overLimit.add(container.address());
+                    targets.add(target(container, List.of()));
+                } else {
+                    room -= size;
+                    selected.putAll(added);
+                    targets.add(target(container, permits));
+                }
             }
         }
         List<IpAddress> here =
                 local.stream().map(NamedAddress::address).distinct().sorted().toList();
-        return new Admissions(new AccessFilters(targets, here, quarantined, pending), held);
+        return new Admissions(
+                new AccessFilters(targets, here, quarantined, pending), held, overLimit);
     }
 
-    private static List<IpAddress> select(
+    private static AccessFilters.Target target(
+            Container container, List<AccessFilters.Permit> permits) {
+        return new AccessFilters.Target(container.hostInterface(), container.address(), permits);
+    }
+
+    private static Clients select(
             ClientSelector selector,
             Map<Client, List<NamedAddress>> clients,
             ServiceDirectory services) {
-        return selector.candidates().stream()
-                .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
-                .filter(selector.filter(services, false))
-                .map(NamedAddress::address)
-                .distinct()
-                .toList();
+        return new Clients(
+                selector.toString(),
+                selector.candidates().stream()
+                        .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
+                        .filter(selector.filter(services, false))
+                        .map(NamedAddress::address)
+                        .distinct()
+                        .toList());
     }
 
-    private static AccessFilters.Permit permit(@Nullable List<IpAddress> sources, Ports ports) {
+    /// Why a container is closed although its rule is valid; null if its rule is in force.
+    public @Nullable Diagnosis limitProblem(Container container) {
+        return overLimit.contains(container.address())
+                ? AccessFindings.overLimit(List.of(container.title()))
+                : null;
+    }
+
+    private static AccessFilters.Permit permit(@Nullable Clients sources, Ports ports) {
         List<String> protocols =
                 ports.protocols().stream().map(it -> it.name().toLowerCase(Locale.ROOT)).toList();
         return new AccessFilters.Permit(
@@ -126,7 +163,7 @@ public record Admissions(AccessFilters filters, Map<NodeId, Set<NamedAddress>> g
             OverlayNetwork overlay,
             ServiceDirectory services) {
         AccessRule rule = container.rule();
-        if (rule == null) {
+        if (rule == null || overLimit.contains(container.address())) {
             return false;
         }
         List<AccessRule.Entry> admitting = admitting(container, client.address());

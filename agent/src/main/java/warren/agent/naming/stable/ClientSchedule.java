@@ -46,6 +46,11 @@ final class ClientSchedule {
                 >= (queried || isFailing() ? RECHECK_NANOS : intervalNanos);
     }
 
+    /// Notes a query that has not waited for a check of the namespace.
+    void queried() {
+        intervalNanos = RECHECK_NANOS;
+    }
+
     boolean isFailing() {
         return failure != null;
     }

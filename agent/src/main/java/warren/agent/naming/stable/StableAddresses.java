@@ -6,13 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +41,9 @@ public final class StableAddresses implements AutoCloseable {
 
     private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
 
+    /// How many clients one run updates unasked, so that a query waits for no more than these.
+    private static final int BATCH = 24;
+
     private record Query(
             List<IpAddress> client, String name, CompletableFuture<IpAddress> result) {}
 
@@ -55,7 +61,18 @@ public final class StableAddresses implements AutoCloseable {
     private final Queue<Query> queries = new ConcurrentLinkedQueue<>();
 
     private final Map<StableClient, ClientSchedule> clients = new LinkedHashMap<>();
+
+    /// The clients whose rules may have to change, in the order in which they are served.
+    private final SequencedSet<StableClient> waiting = new LinkedHashSet<>();
+
+    /// By each address of a client.
+    private volatile Map<IpAddress, StableClient.Known> known = Map.of();
+
+    /// The clients that have been given a known address since the last run.
+    private final Set<StableClient> answered = ConcurrentHashMap.newKeySet();
+
     private @Nullable NetworkMap lastMap;
+    private boolean unpublished;
     private long lastRunNanos;
     private volatile List<Diagnosis> problems = List.of();
 
@@ -86,16 +103,30 @@ public final class StableAddresses implements AutoCloseable {
         }
     }
 
-    /// Completes once the address works in the client's namespace, and fails if it cannot. Does not
+    /// Completes once the address works in the client's namespace, and fails if it cannot. An
+    /// address that the client already has is returned at once, and checked afterwards. Does not
     /// block.
     ///
     /// @param client the addresses of all attachments in one namespace
     public CompletableFuture<IpAddress> addressOf(List<IpAddress> client, String name) {
+        StableClient.Known entry = client.isEmpty() ? null : known.get(client.getFirst());
+        IpAddress address = entry == null || !isCurrent(entry) ? null : entry.addresses().get(name);
+        if (entry != null && address != null) {
+            if (answered.add(entry.client())) {
+                runSoon();
+            }
+            return CompletableFuture.completedFuture(address);
+        }
         var query = new Query(client, name, new CompletableFuture<>());
         queries.add(query);
         start();
         runSoon();
         return query.result;
+    }
+
+    /// A container that is attached again is another object, even if nothing else differs.
+    private boolean isCurrent(StableClient.Known entry) {
+        return entry.attachments().stream().allMatch(it -> map.get().container(it.address()) == it);
     }
 
     /// Call it when names or containers have changed. Does not block.
@@ -144,18 +175,30 @@ public final class StableAddresses implements AutoCloseable {
         Map<StableClient, List<Query>> asked = takeQueries(now, nowNanos);
         try {
             boolean updated = update(now, changed, asked.keySet(), nowNanos);
-            if (changed || updated) {
-                file.set(
-                        clients.keySet().stream()
-                                .flatMap(it -> Stream.ofNullable(it.entry()))
-                                .toList());
+            unpublished |= changed || updated;
+            if (unpublished && (waiting.isEmpty() || !asked.isEmpty())) {
+                unpublished = false;
+                publish();
             }
             file.flush(nowNanos);
         } finally {
             asked.forEach((client, list) -> list.forEach(it -> answer(client, it, nowNanos)));
         }
         problems = findProblems(nowNanos);
+        if (!waiting.isEmpty()) {
+            return host.nanoTime();
+        }
         return host.nanoTime() + (clients.isEmpty() ? IDLE_NANOS : POLL_NANOS);
+    }
+
+    private void publish() {
+        file.set(clients.keySet().stream().flatMap(it -> Stream.ofNullable(it.entry())).toList());
+        Map<IpAddress, StableClient.Known> all = new HashMap<>();
+        for (StableClient client : clients.keySet()) {
+            StableClient.Known entry = client.known();
+            client.ownAddresses().forEach(it -> all.put(it, entry));
+        }
+        known = all;
     }
 
     /// Whether the agent has started so recently that it needs a [CatchUp].
@@ -213,23 +256,25 @@ public final class StableAddresses implements AutoCloseable {
             NetworkMap now, boolean changed, Set<StableClient> asking, long nowNanos) {
         CatchUp catchUp =
                 isCatchingUp(nowNanos) ? CatchUp.of(now, services.isCurrent()) : CatchUp.done(now);
-        Map<StableClient, StableClient.Plan> due = new LinkedHashMap<>();
         clients.forEach(
                 (client, schedule) -> {
-                    boolean asks = asking.contains(client);
-                    boolean verify = schedule.isVerificationDue(asks, nowNanos);
-                    boolean wanted =
-                            asks || (changed && !services.isStarting(client.ownAddresses()));
-                    StableClient.Plan plan =
-                            verify || (wanted && !schedule.isFailing())
-                                    ? client.plan(services, catchUp)
-                                    : null;
-                    if (plan != null && (verify || client.needsUpdate(plan))) {
-                        due.put(client, plan);
-                    } else if (plan != null) {
-                        client.applied(plan, false);
+                    if (answered.remove(client)) {
+                        schedule.queried();
+                    }
+                    if (schedule.isVerificationDue(false, nowNanos)
+                            || (changed && !services.isStarting(client.ownAddresses()))) {
+                        waiting.add(client);
                     }
                 });
+        answered.removeIf(it -> !clients.containsKey(it));
+        Map<StableClient, StableClient.Plan> due = new LinkedHashMap<>();
+        asking.forEach(
+                it -> plan(it, true, catchUp, nowNanos).ifPresent(plan -> due.put(it, plan)));
+        waiting.removeAll(asking);
+        while (!waiting.isEmpty() && due.size() < BATCH) {
+            StableClient next = waiting.removeFirst();
+            plan(next, false, catchUp, nowNanos).ifPresent(plan -> due.put(next, plan));
+        }
         if (due.isEmpty()) {
             return false;
         }
@@ -237,6 +282,25 @@ public final class StableAddresses implements AutoCloseable {
                 translator.apply(due.values().stream().map(StableClient.Plan::update).toList());
         due.forEach((client, plan) -> finish(client, plan, result, nowNanos));
         return true;
+    }
+
+    /// Empty unless the client's namespace needs an update.
+    ///
+    /// @param asks whether a query of the client is waiting
+    private Optional<StableClient.Plan> plan(
+            StableClient client, boolean asks, CatchUp catchUp, long nowNanos) {
+        ClientSchedule schedule = clients.get(client);
+        if (schedule == null) {
+            return Optional.empty();
+        }
+        boolean verify = schedule.isVerificationDue(asks, nowNanos);
+        StableClient.Plan plan =
+                verify || !schedule.isFailing() ? client.plan(services, catchUp) : null;
+        if (plan != null && !verify && !client.needsUpdate(plan)) {
+            client.applied(plan, false);
+            return Optional.empty();
+        }
+        return Optional.ofNullable(plan);
     }
 
     private void finish(

@@ -182,6 +182,22 @@ final class StableClient {
         return name == null || name.replicas == null ? null : name.address;
     }
 
+    /// What the client may be told without a look at its namespace. Immutable.
+    ///
+    /// @param attachments the objects in the map at that time
+    /// @param addresses by name; see [#workingAddress]
+    record Known(
+            StableClient client, List<Container> attachments, Map<String, IpAddress> addresses) {}
+
+    /// Has no addresses while the namespace's rules are unknown.
+    Known known() {
+        Map<String, IpAddress> addresses = new HashMap<>();
+        if (installed != null) {
+            names.keySet().forEach(it -> addresses.computeIfAbsent(it, this::workingAddress));
+        }
+        return new Known(this, attachments, addresses);
+    }
+
     /// The state that the namespace should have.
     record Plan(AddressTranslator.Update update, Map<String, Services.Replicas> replicas) {}
 
@@ -210,7 +226,10 @@ final class StableClient {
         }
         return new Plan(
                 new AddressTranslator.Update(
-                        lastAttachment, translations, !translations.equals(installed), keepFlows),
+                        lastAttachment,
+                        translations,
+                        AddressTranslator.Change.between(installed, translations),
+                        keepFlows),
                 planned);
     }
 
@@ -229,7 +248,7 @@ final class StableClient {
 
     /// Whether a plan has new rules, or flows to move that no earlier update has tried to move.
     boolean needsUpdate(Plan plan) {
-        return plan.update.changed()
+        return plan.update.change() != AddressTranslator.Change.NONE
                 || !(plan.update.keepFlows().isEmpty()
                         || plan.update.keepFlows().equals(lastKeptFlows));
     }

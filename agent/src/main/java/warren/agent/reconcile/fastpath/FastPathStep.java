@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.Settings.FastPathMode;
 import warren.agent.machine.container.Container;
@@ -84,7 +85,7 @@ public final class FastPathStep implements Feature {
     private Limits appliedLimits = limits;
     private AccessFilters access = AccessFilters.NONE;
 
-    /// Includes every permit in the kernel's table. Follows `access` only while the programs run.
+    /// What the [PermitTable] wants. Follows `access` only while the programs run.
     private AdmittedTraffic admitted = AdmittedTraffic.NONE;
 
     private @Nullable Failure failure;
@@ -144,13 +145,13 @@ public final class FastPathStep implements Feature {
 
     /// Deletes the permits that the access rules no longer grant, and returns them.
     private List<PermitKey> revokePermits(PermitTable table) throws IOException {
-        if (access.equals(admitted.filters())) {
-            return List.of();
+        if (!access.equals(admitted.filters())) {
+            AdmittedTraffic next = AdmittedTraffic.of(access, table.capacity());
+            admitted.forEachPermitBeyond(next, table::release);
+            next.forEachPermitBeyond(admitted, table::want);
+            admitted = next;
         }
-        AdmittedTraffic next = AdmittedTraffic.of(access, table.capacity());
-        List<PermitKey> revoked = table.restrict(next.permits());
-        admitted = next;
-        return revoked;
+        return table.restrict();
     }
 
     /// Lets the new clients of the last [#restrict] use the fast path, once the ruleset admits
@@ -158,7 +159,7 @@ public final class FastPathStep implements Feature {
     public void admitClients() {
         if (state instanceof Active active) {
             try {
-                active.programs.fastPath.permits().complete(admitted.permits());
+                active.programs.fastPath.permits().complete();
             } catch (IOException e) {
                 fail(e);
             }
@@ -215,8 +216,14 @@ public final class FastPathStep implements Feature {
 
     /// Puts all eligible containers and peers on the fast path.
     ///
+    /// @param quiet tests a link's index for whether the last call's findings about it still hold
     /// @param known the links' filters, if this pass has already read them
-    public void apply(NetworkMap map, Snapshot snapshot, int tunnel, @Nullable Filters known) {
+    public void apply(
+            NetworkMap map,
+            Snapshot snapshot,
+            IntPredicate quiet,
+            int tunnel,
+            @Nullable Filters known) {
         vetoes.readHost(map.local().vxlan().trusted(), snapshot);
         if (checked != null) { // this pass may have changed the links and the routing rules
             checkRules(checked);
@@ -232,6 +239,7 @@ public final class FastPathStep implements Feature {
         } else {
             try {
                 Loaded with = load();
+                with.survey.retain(state instanceof Active ? quiet : _ -> false);
                 activate(
                         with,
                         map,
@@ -269,7 +277,7 @@ public final class FastPathStep implements Feature {
                         map, it -> limits.exclusion(it, admitted), snapshot, filters, tunnel);
         state = Inactive.UNCONTROLLED; // until the table and the programs are both in place
         Map<IpPrefix, Destination> table = next.destinations(map);
-        with.fastPath.permits().complete(admitted.permits());
+        with.fastPath.permits().complete();
         with.fastPath.destinations().set(table);
         Set<Integer> ports =
                 with.fastPath.bridgePorts().update(next.lans().values(), snapshot, filters);

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.ebpf.Destination;
@@ -48,9 +49,26 @@ final class FastPathSurvey {
     /// The names of the containers and nodes that take the normal path, grouped by reason.
     private final Map<String, List<String>> excluded = new TreeMap<>();
 
+    /// The MAC addresses inside the containers, by the index of the host's end.
+    private final Map<Integer, @Nullable MacAddress> macs = new HashMap<>();
+
     FastPathSurvey(FastPath fastPath, Kernel kernel) {
         this.fastPath = fastPath;
         this.kernel = kernel;
+    }
+
+    /// Makes the next [#run] read the MAC addresses of all other links again.
+    void retain(IntPredicate links) {
+        macs.keySet().removeIf(it -> !links.test(it));
+    }
+
+    private @Nullable MacAddress containerMac(Link link) throws IOException {
+        MacAddress mac = macs.get(link.index());
+        if (mac == null) {
+            mac = fastPath.containerMac(link);
+            macs.put(link.index(), mac);
+        }
+        return mac;
     }
 
     /// @param limits why a container must take the normal path; null if it need not
@@ -94,7 +112,7 @@ final class FastPathSurvey {
         Map<String, FastPathPlan.Port> ports = new HashMap<>();
         for (Container container : map.local().containers()) {
             Link link = links.get(container.hostInterface());
-            MacAddress mac = link == null || !link.carrier() ? null : fastPath.containerMac(link);
+            MacAddress mac = link == null || !link.carrier() ? null : containerMac(link);
             if (link == null || link.address() == null || mac == null) {
                 exclude(container.title(), "the link is down");
                 continue;

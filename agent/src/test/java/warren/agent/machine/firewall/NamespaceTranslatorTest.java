@@ -45,7 +45,7 @@ final class NamespaceTranslatorTest {
                 new AddressTranslator.Update(
                         null,
                         List.of(),
-                        false,
+                        AddressTranslator.Change.NONE,
                         Map.of(
                                 IpAddress.parse("247.0.0.1"),
                                 Set.of(IpAddress.parse("10.100.1.2"))));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,28 @@ class NftRulesetTest {
                 ip daddr 10.100.200.8 meta time >= 4000000000 counter drop
                 """,
                 chain("wr_from_device") + chain("wr_expired"));
+    }
+
+    @Test
+    void accessRulesGrowWithTheirTextAndTheirClients() {
+        int base = Rulesets.withReplicas(1, 64).text(Set.of()).length();
+        int few = Rulesets.withReplicas(8, 64).text(Set.of()).length() - base;
+        int many = Rulesets.withReplicas(512, 64).text(Set.of()).length() - base;
+        assertTrue(many < 100 * few, few + " and " + many);
+    }
+
+    @Test
+    void aFurtherReplicaChangesNoOtherReplicasChain() {
+        String script =
+                content(Rulesets.withReplicas(301, 64))
+                        .changesFrom(content(Rulesets.withReplicas(300, 64)));
+        assertEquals(1, script.lines().filter(it -> it.contains("chain wr_rule_")).count(), script);
+        assertTrue(script.length() < 3000, script);
+        assertEquals("", content(Rulesets.FULL).changesFrom(content(Rulesets.FULL)));
+    }
+
+    private static TableContent content(NftRuleset rules) {
+        return rules.content(Set.of(), HostFilters.BOTH, Map.of());
     }
 
     @Test

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import warren.agent.machine.firewall.Rulesets.Use;
 import warren.agent.machine.process.Tool;
+import warren.linux.netfilter.NftChanges;
 import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -101,7 +102,7 @@ class NftTableTest {
         DeviceRules.addFilters(script, new NftRuleset.Devices(51823, null, all));
         inNamespace(
                 _ -> {
-                    Nft.SYSTEM.load(script.text());
+                    Nft.SYSTEM.load(script.content().replacement());
                     assertTrue(nft("list chain inet warren wr_expired").contains("10.100.7.255"));
                 });
     }
@@ -234,7 +235,7 @@ class NftTableTest {
     }
 
     @Test
-    void aNewContainerOnlyUpdatesAnIntactTable() throws IOException {
+    void containersOnlyUpdateAnIntactTable() throws IOException {
         inNamespace(
                 table -> {
                     table.set(Rulesets.FULL);
@@ -247,15 +248,91 @@ class NftTableTest {
                     table.set(Rulesets.withContainers(2));
                     assertFalse(nft("list ruleset").contains("intruder"));
 
+                    since = table.countingSince();
+                    table.set(Rulesets.withReplicas(3, 5));
                     table.set(Rulesets.FULL);
-                    assertFalse(
-                            nft("list ruleset").contains("10.100.5.0"),
-                            "a removal loads the table");
+                    assertFalse(nft("list ruleset").contains("10.100.5.0"));
+                    assertEquals(since, table.countingSince());
 
                     table.set(Rulesets.without(Use.CONTAINERS));
                     table.set(Rulesets.FULL);
                     assertTrue(
-                            nft("list ruleset").contains("wr_from_container"), "so does the first");
+                            nft("list ruleset").contains("wr_from_container"),
+                            "the first loads the table");
+                });
+    }
+
+    @Test
+    void anotherProgramsRulesCauseNoLoadUnlessTheyFilterTheHostsOwnPackets() throws IOException {
+        inNamespace(
+                table -> {
+                    nft("add table ip raw");
+                    nft(
+                            "add chain ip raw PREROUTING { type filter hook prerouting priority -300 ; }");
+                    nft("add chain ip raw INPUT { type filter hook input priority 0 ; }");
+                    table.set(Rulesets.FULL);
+                    String listed = nft("-a list table inet warren");
+
+                    nft("add rule ip raw PREROUTING ip daddr 172.17.0.2 drop");
+                    nft("add chain ip raw DOCKER");
+                    assertFalse(table.isIntact());
+                    assertEquals(
+                            Set.of(
+                                    new NftChanges.Place("ip", "raw", "PREROUTING"),
+                                    new NftChanges.Place("ip", "raw", "DOCKER")),
+                            table.set(Rulesets.FULL).places());
+                    assertTrue(table.isIntact());
+                    assertEquals(listed, nft("-a list table inet warren"));
+                    assertFalse(listed.contains("wr_late_input"));
+
+                    nft("add rule ip raw INPUT tcp dport 23 drop");
+                    table.set(Rulesets.FULL);
+                    assertTrue(nft("list ruleset").contains("wr_late_input"));
+                });
+    }
+
+    @Test
+    void damageIsRepairedEvenIfItsEventsAreLost() throws IOException {
+        String blocklist =
+                IntStream.range(0, 100_000)
+                        .mapToObj(it -> IpAddress.v4(0x0b000000 + it).toString())
+                        .collect(Collectors.joining(", "));
+        inNamespace(
+                table -> {
+                    Nft.SYSTEM.load("table ip other { set banned { type ipv4_addr; }; }\n");
+                    table.set(Rulesets.FULL);
+                    Nft.SYSTEM.load("add element ip other banned { " + blocklist + " }\n");
+                    nft("add element inet warren wr_inside { intruder }");
+                    table.set(Rulesets.FULL);
+                    assertFalse(nft("list table inet warren").contains("intruder"));
+                    assertTrue(table.isIntact());
+                });
+    }
+
+    @Test
+    void theNextAgentCanAdoptAnUpdatedTable() throws IOException {
+        inNamespace(
+                table -> {
+                    table.set(Rulesets.FULL);
+                    table.set(Rulesets.withContainers(1));
+                    table.save();
+                    reject("warren");
+                    try (NftTable restarted = newTable()) {
+                        restarted.set(Rulesets.withContainers(1));
+                        assertTrue(restarted.isIntact());
+                    }
+                });
+    }
+
+    @Test
+    void manyReplicasWithTheLongestRuleLoadAndUpdate() throws IOException {
+        inNamespace(
+                table -> {
+                    table.set(Rulesets.withReplicas(999, 64));
+                    int since = table.countingSince();
+                    table.set(Rulesets.withReplicas(1000, 64));
+                    assertTrue(table.isIntact());
+                    assertEquals(since, table.countingSince());
                 });
     }
 }

@@ -6,13 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,7 +45,8 @@ class NftVersionsTest {
                         }
                         nft.load(
                                 Rulesets.withTunnel("wg0")
-                                        .text(Set.of(), new HostFilters(false, false), Map.of()));
+                                        .content(Set.of(), new HostFilters(false, false), Map.of())
+                                        .replacement());
                         for (Set<NftFeature> missing : Rulesets.subsets(NftFeature.values())) {
                             assertDoesNotThrow(
                                     () -> nft.load(Rulesets.FULL.text(missing)),
@@ -85,10 +87,17 @@ class NftVersionsTest {
                                 IpAddress.parse("247.0.0.1"),
                                 IpAddress.parse("10.100.0.2"),
                                 replicas.subList(0, count));
-                assertDoesNotThrow(
-                        () ->
-                                nft.loadIn(
-                                        container, new StableRules(List.of(translation)).script()));
+                var rules = new StableRules(List.of(translation));
+                nft.loadIn(container, rules.script());
+                try (Nftables nftables = container.run(Nftables::open)) {
+                    rules.setReplicas(nftables);
+                }
+                nft.loadIn(container, rules.script());
+                String listed =
+                        container.run(() -> Tool.run("", version.program(), "list", "ruleset"));
+                assertEquals(
+                        count, listed.split("ip daddr 247.0.0.1 .*dnat", -1).length - 1, listed);
+                assertEquals(1, listed.split("snat", -1).length - 1, listed);
             }
         }
     }
@@ -155,63 +164,46 @@ class NftVersionsTest {
 
     @ParameterizedTest
     @EnumSource
-    void anUpdateGivesTheSameElementsAsALoad(DebianNft version) throws IOException {
+    void anUpdateGivesTheSameTableAsALoad(DebianNft version) throws IOException {
         Nft nft = new Nft(version.program());
-        try (var here = Namespaces.createUnnamed()) {
-            here.run(
-                    () -> {
-                        NftRuleset loaded = Rulesets.FULL;
-                        for (int count : new int[] {1, 40, 41}) {
-                            NftRuleset next = Rulesets.withContainers(count);
-                            nft.load(loaded.text(Set.of()));
-                            nft.load(next.updateFrom(loaded));
-                            List<Set<ByteBuffer>> updated = elements();
-                            nft.load(next.text(Set.of()));
-                            assertEquals(elements(), updated, count + " containers");
-                            loaded = next;
-                        }
-                        return true;
-                    });
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void anUpdateClosesAndOpensPendingContainersAsALoadDoes(DebianNft version) throws IOException {
-        Nft nft = new Nft(version.program());
-        try (var here = Namespaces.createUnnamed()) {
-            here.run(
-                    () -> {
-                        NftRuleset loaded = Rulesets.withPending(0);
-                        for (int count : new int[] {2, 1, 0}) {
-                            NftRuleset next = Rulesets.withPending(count);
-                            nft.load(loaded.text(Set.of()));
-                            nft.load(next.updateFrom(loaded));
-                            String updated = pendingChain(version);
-                            nft.load(next.text(Set.of()));
-                            assertEquals(pendingChain(version), updated);
-                            assertEquals(count, updated.split("goto wr_closed", -1).length - 1);
-                            loaded = next;
-                        }
-                        return true;
-                    });
-        }
-    }
-
-    private static String pendingChain(DebianNft version) throws IOException {
-        return Tool.run("", version.program(), "list", "chain", "inet", "warren", "wr_pending");
-    }
-
-    private static List<Set<ByteBuffer>> elements() throws IOException {
-        List<Set<ByteBuffer>> all = new ArrayList<>();
-        try (Nftables nftables = Nftables.open()) {
-            for (String set : List.of("wr_links", "wr_inside", "wr_pins4", "wr_pins6")) {
-                all.add(
-                        nftables.keys(NftRuleset.TABLE, set).stream()
-                                .map(ByteBuffer::wrap)
-                                .collect(Collectors.toSet()));
+        long seed = Long.getLong("warren.seed", 1);
+        Random random = new Random(seed);
+        try (var updated = Namespaces.createUnnamed();
+                var loaded = Namespaces.createUnnamed()) {
+            TableContent before =
+                    Rulesets.random(random).content(Set.of(), HostFilters.BOTH, Map.of());
+            nft.loadIn(updated, before.replacement());
+            for (int step = 0; step < 25; step++) {
+                TableContent next =
+                        Rulesets.random(random).content(Set.of(), HostFilters.BOTH, Map.of());
+                nft.loadIn(updated, next.changesFrom(before));
+                nft.loadIn(loaded, next.replacement());
+                assertEquals(
+                        loaded.run(NftVersionsTest::objects),
+                        updated.run(NftVersionsTest::objects),
+                        "step " + step + " of seed " + seed);
+                before = next;
             }
         }
-        return all;
+    }
+
+    /// The text of each counter, set and chain, with the elements of sets in a fixed order.
+    private static Set<String> objects() throws IOException {
+        return Stream.of(
+                        Tool.run("", "nft", "list", "table", "inet", "warren")
+                                .split("(?m)^\t(?=\\w)"))
+                .map(
+                        it ->
+                                Stream.of(
+                                                it.split(
+                                                        it.startsWith("set")
+                                                                ? "\\s*[,{}]\\s*"
+                                                                : "\n\t}"))
+                                        .map(String::strip)
+                                        .filter(part -> !part.matches("}?"))
+                                        .sorted()
+                                        .toList()
+                                        .toString())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

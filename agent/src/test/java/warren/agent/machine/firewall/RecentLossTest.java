@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class RecentLossTest {
-    private final RecentLoss loss = new RecentLoss();
+    private final RecentLoss loss = new RecentLoss(new RecentLoss.Sample(0, 0, 0));
 
     private boolean lossyAt(int second, long offered, long passed) {
         loss.add(new RecentLoss.Sample(passed, offered, passed), TimeUnit.SECONDS.toNanos(second));
@@ -46,7 +46,7 @@ class RecentLossTest {
 
     @Test
     void totalLossThatStartsLaterIsABlock() {
-        var later = new RecentLoss();
+        var later = new RecentLoss(new RecentLoss.Sample(0, 0, 0));
         later.add(new RecentLoss.Sample(9, 9, 9), 1);
         later.add(new RecentLoss.Sample(9, 14, 9), 2);
         assertFalse(later.isBlocked());

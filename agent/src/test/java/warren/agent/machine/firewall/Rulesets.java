@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,7 +15,7 @@ import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
 /// Rulesets with any combination of features in use.
-final class Rulesets {
+public final class Rulesets {
     enum Use {
         CONTAINERS,
         BORROWED,
@@ -89,12 +90,19 @@ final class Rulesets {
     }
 
     private static AccessFilters access() {
-        List<IpAddress> web = List.of(IpAddress.parse("10.100.4.9"), IpAddress.parse("10.100.8.9"));
+        var web =
+                new Clients(
+                        "web",
+                        List.of(IpAddress.parse("10.100.4.9"), IpAddress.parse("10.100.8.9")));
+        var backup = new Clients("backup", List.of(IpAddress.parse("10.100.8.10")));
         List<AccessFilters.Permit> permits =
                 List.of(
                         new AccessFilters.Permit(web, List.of("tcp", "udp"), 80, 80),
                         new AccessFilters.Permit(web, List.of("udp"), 0, 65535),
-                        new AccessFilters.Permit(web, List.of(), 0, 65535),
+                        new AccessFilters.Permit(web, List.of("tcp"), 443, 443),
+                        new AccessFilters.Permit(web, List.of("tcp"), 8080, 8080),
+                        new AccessFilters.Permit(web, List.of("tcp", "udp"), 9000, 9010),
+                        new AccessFilters.Permit(backup, List.of(), 0, 65535),
                         new AccessFilters.Permit(null, List.of("tcp"), 9187, 9187));
         return new AccessFilters(
                 IntStream.range(0, 6)
@@ -105,7 +113,7 @@ final class Rulesets {
                                                 IpAddress.parse("10.100.30." + i),
                                                 permits))
                         .toList(),
-                web.subList(0, 1),
+                web.addresses().subList(0, 1),
                 List.of(IpAddress.parse("10.100.4.7")),
                 List.of());
     }
@@ -140,6 +148,81 @@ final class Rulesets {
                                     IpAddress.parse("fd22::5:" + i))));
         }
         return fullWith(FULL.tunnel(), all);
+    }
+
+    /// [#FULL] with random containers, access rules and clients.
+    public static NftRuleset random(Random random) {
+        List<NftRuleset.SourceFilter> containers = new ArrayList<>(FULL.containers());
+        List<AccessFilters.Target> targets = new ArrayList<>();
+        List<AccessFilters.Target> pending = new ArrayList<>();
+        List<Clients> names =
+                Stream.of("web", "db", "proxy")
+                        .map(it -> new Clients(it, randomAddresses(random, 4)))
+                        .toList();
+        double protectedShare = random.nextInt(3) / 2.0;
+        for (IpAddress address : randomAddresses(random, 30)) {
+            String link = "wr" + address.low();
+            containers.add(new NftRuleset.SourceFilter(link, List.of(address)));
+            if (random.nextDouble() < protectedShare) {
+                targets.add(
+                        new AccessFilters.Target(
+                                link,
+                                address,
+                                Stream.generate(() -> randomPermit(random, names))
+                                        .limit(random.nextInt(9))
+                                        .toList()));
+            } else if (random.nextInt(4) == 0) {
+                pending.add(new AccessFilters.Target(link, address, List.of()));
+            }
+        }
+        return fullWith(
+                FULL.tunnel(),
+                containers,
+                new AccessFilters(
+                        targets, randomAddresses(random, 3), randomAddresses(random, 2), pending));
+    }
+
+    private static List<IpAddress> randomAddresses(Random random, int bound) {
+        return random.ints(random.nextInt(bound), 0, 40)
+                .distinct()
+                .mapToObj(it -> IpAddress.v4(0x0a640500 + it * it))
+                .toList();
+    }
+
+    private static AccessFilters.Permit randomPermit(Random random, List<Clients> names) {
+        Clients clients = random.nextInt(8) == 0 ? null : names.get(random.nextInt(names.size()));
+        if (random.nextInt(8) == 0) {
+            return new AccessFilters.Permit(clients, List.of(), 0, 65535);
+        }
+        int port = 80 + random.nextInt(5);
+        List<String> protocols =
+                List.of(List.of("tcp"), List.of("udp"), List.of("tcp", "udp"))
+                        .get(random.nextInt(3));
+        return new AccessFilters.Permit(clients, protocols, port, port + random.nextInt(5) / 4);
+    }
+
+    /// [#FULL] with replicas that admit each other at many ports.
+    static NftRuleset withReplicas(int count, int ports) {
+        List<IpAddress> addresses =
+                IntStream.range(0, count).mapToObj(it -> IpAddress.v4(0x0a640500 + it)).toList();
+        var replicas = new Clients("app", addresses);
+        List<AccessFilters.Permit> permits =
+                IntStream.range(8000, 8000 + ports)
+                        .mapToObj(
+                                it ->
+                                        new AccessFilters.Permit(
+                                                replicas, List.of("tcp", "udp"), it, it))
+                        .toList();
+        return fullWith(
+                FULL.tunnel(),
+                FULL.containers(),
+                new AccessFilters(
+                        addresses.stream()
+                                .map(it -> new AccessFilters.Target("wr" + it.low(), it, permits))
+                                .toList(),
+                        addresses,
+                        List.of(),
+                        List.of()));
     }
 
     /// Adds three containers, of which the first `count` have a pending rule.

@@ -121,7 +121,10 @@ class ShortcutRulesTest {
                             HostFilters.BOTH);
             ShortcutRules.addTunnel(script, "wg0", ports, true);
 
-            assertEquals(ports.equals(usual), script.text().contains("accept"), ports.toString());
+            assertEquals(
+                    ports.equals(usual),
+                    script.content().replacement().contains("accept"),
+                    ports.toString());
         }
     }
 
@@ -143,7 +146,8 @@ class ShortcutRulesTest {
     /// Masquerading would hide leaks from the last chain, and the dynamic set lists timers.
     private String ruleset(HostFilters host) {
         return Rulesets.withTunnel(tunnel)
-                .text(Set.of(NftFeature.MASQUERADE, NftFeature.DYNAMIC_SETS), host, Map.of())
+                .content(Set.of(NftFeature.MASQUERADE, NftFeature.DYNAMIC_SETS), host, Map.of())
+                .replacement()
                 .replace("udp dport set", "counter udp dport set");
     }
 

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.firewall.AddressTranslator;
+import warren.agent.machine.kernel.Change;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 
@@ -46,7 +47,7 @@ public final class MemoryTranslator implements AddressTranslator {
         }
         for (Update update : updates) {
             keptFlows.addAll(update.keepFlows().values());
-            if (update.changed()) {
+            if (update.change() != Change.NONE) {
                 history.add(
                         update.translations().stream()
                                 .collect(

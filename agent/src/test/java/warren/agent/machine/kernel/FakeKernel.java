@@ -215,7 +215,7 @@ public final class FakeKernel implements Kernel {
             case Change.Set(var setting, var link, int value) ->
                     settings.put(key(setting, link), value);
         }
-        listener.accept(NetworkEvent.Resync.SETTINGS);
+        listener.accept(new NetworkEvent.SettingsChanged(0));
     }
 
     private void set(int index, LinkSettings wanted) {

@@ -24,6 +24,7 @@ public final class AccessSamples {
                 AccessFindings.quarantined(
                         "job", new NamedAddress("web", IpAddress.parse("10.100.0.2")), "host-b"),
                 AccessFindings.unconfirmed(refusal, "host-b"),
-                AccessFindings.namesNode(node, targets));
+                AccessFindings.namesNode(node, targets),
+                AccessFindings.overLimit(List.of("db")));
     }
 }

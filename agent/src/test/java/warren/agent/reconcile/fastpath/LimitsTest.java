@@ -3,15 +3,22 @@ package warren.agent.reconcile.fastpath;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.ebpf.PermitKey;
 import warren.agent.machine.firewall.AccessFilters;
+import warren.agent.machine.firewall.Clients;
+import warren.agent.machine.firewall.Rulesets;
 import warren.net.IpAddress;
 
 class LimitsTest {
@@ -31,7 +38,9 @@ class LimitsTest {
     private static AccessFilters.Target target(int host, int clients) {
         List<IpAddress> sources =
                 IntStream.rangeClosed(1, clients).mapToObj(IpAddress::v4).toList();
-        var entry = new AccessFilters.Permit(sources, List.of("tcp", "udp"), 80, 80);
+        var entry =
+                new AccessFilters.Permit(
+                        new Clients("web", sources), List.of("tcp", "udp"), 80, 80);
         return new AccessFilters.Target("wr" + host, IpAddress.v4(host), List.of(entry));
     }
 
@@ -44,11 +53,32 @@ class LimitsTest {
                         new AccessFilters(targets, List.of(), List.of(), List.of()), 1 << 16);
         Limits limits = Limits.NONE;
 
-        assertEquals(2 * 20_010, admitted.permits().size());
+        List<PermitKey> permits = new ArrayList<>();
+        admitted.forEachPermitBeyond(AdmittedTraffic.NONE, permits::add);
+        assertEquals(2 * 20_010, permits.size());
         assertNull(limits.exclusion(container(3, AccessRule.parse("web:80")), admitted));
         assertEquals(
                 "this node's access rules admit too many clients and ports",
                 limits.exclusion(container(2, AccessRule.parse("web:80")), admitted));
+    }
+
+    @Test
+    void theChangesOfPermitsAddUpToThoseOfTheRules() {
+        long seed = Long.getLong("warren.seed", 1);
+        Random random = new Random(seed);
+        List<PermitKey> table = new ArrayList<>();
+        AdmittedTraffic before = AdmittedTraffic.NONE;
+        for (int step = 0; step < 300; step++) {
+            AdmittedTraffic next = AdmittedTraffic.of(Rulesets.random(random).access(), 100);
+            before.forEachPermitBeyond(next, it -> assertTrue(table.remove(it), "seed " + seed));
+            next.forEachPermitBeyond(before, table::add);
+            List<PermitKey> all = new ArrayList<>();
+            next.forEachPermitBeyond(AdmittedTraffic.NONE, all::add);
+            assertEquals(all.size(), table.size(), "seed " + seed);
+            assertEquals(Set.copyOf(all), Set.copyOf(table), "seed " + seed);
+            assertTrue(table.size() <= 100, "seed " + seed);
+            before = next;
+        }
     }
 
     @Test

@@ -62,13 +62,18 @@ public record PortInspector(
                             .map(AccessRule.Entry::name)
                             .findFirst()
                             .orElse(who);
+            Diagnosis limit = admissions.get().limitProblem(container);
             rule =
-                    decide(
-                            container,
-                            entries.stream().filter(it -> it.ports().overlaps(ports)).toList(),
-                            who,
-                            source,
-                            ports);
+                    limit != null
+                            ? CheckResult.failed(ABOUT, limit)
+                            : decide(
+                                    container,
+                                    entries.stream()
+                                            .filter(it -> it.ports().overlaps(ports))
+                                            .toList(),
+                                    who,
+                                    source,
+                                    ports);
         } else if (!exempt && toHost && ports.first() != 0 && !isServed(target, ports)) {
             rule =
                     CheckResult.failed(

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The counters, sets and chains of Warren's table, each by its name. Immutable.
+///
+/// @param counters the initial number of packets
+record TableContent(
+        SequencedMap<String, Long> counters,
+        SequencedMap<String, Elements> sets,
+        SequencedMap<String, Chain> chains) {
+    private static final String TABLE = "inet " + NftRuleset.TABLE;
+    private static final Pattern SET_REFERENCE = Pattern.compile("@(wr_\\w+)");
+
+    /// @param type with its keyword, `type` or `typeof`
+    record Elements(String type, SequencedSet<String> all) {
+        String declaration() {
+            String content = all.isEmpty() ? "" : " elements = { " + String.join(", ", all) + " };";
+            return "{ " + type + ";" + content + " }";
+        }
+
+        Elements without(Collection<String> others) {
+            SequencedSet<String> rest = new LinkedHashSet<>(all);
+            rest.removeIf(others::contains);
+            return new Elements(type, rest);
+        }
+    }
+
+    /// @param hook the type, hook and priority of a base chain; null for a regular chain
+    record Chain(@Nullable String hook, List<String> rules) {}
+
+    /// The script that replaces the whole table, in one transaction.
+    String replacement() {
+        return NftScript.DELETE + text();
+    }
+
+    /// Creates the table, or adds to the table that is loaded.
+    private String text() {
+        StringBuilder text = new StringBuilder("table " + TABLE + " {\n");
+        counters.forEach(
+                (name, packets) -> {
+                    String value = packets == 0 ? "" : "packets " + packets + " bytes 0; ";
+                    text.append("\tcounter " + name + " { " + value + "}\n");
+                });
+        sets.forEach((name, set) -> text.append("\tset " + name + " " + set.declaration() + "\n"));
+        chains.forEach(
+                (name, chain) -> {
+                    text.append("\tchain " + name + " {\n");
+                    if (chain.hook != null) {
+                        text.append("\t\ttype " + chain.hook + "; policy accept;\n");
+                    }
+                    chain.rules.forEach(rule -> text.append("\t\t").append(rule).append('\n'));
+                    text.append("\t}\n");
+                });
+        return text.append("}\n").toString();
+    }
+
+    /// The script that turns the `loaded` table into this one, in one transaction. It is empty if
+    /// they are equal, and null if their base chains differ.
+    ///
+    /// A set that loses an element is flushed and filled again, because for `add element` and
+    /// `delete element` nft first reads the sets of all other tables, which may hold large
+    /// blocklists.
+    @Nullable String changesFrom(TableContent loaded) {
+        if (!hooks().equals(loaded.hooks())) {
+            return null;
+        }
+        StringBuilder script = new StringBuilder();
+        var added =
+                new TableContent(
+                        new LinkedHashMap<>(counters),
+                        new LinkedHashMap<>(),
+                        new LinkedHashMap<>(chains));
+        added.counters.keySet().removeIf(loaded.counters::containsKey);
+        loaded.chains.forEach(
+                (name, before) -> {
+                    if (!added.chains.remove(name, before)) {
+                        script.append(command("flush chain", name));
+                    }
+                });
+        // Older versions of nft know only the sets that the script declares.
+        Set<String> referenced = added.referencedSets();
+        sets.forEach(
+                (name, set) -> {
+                    Elements before = loaded.sets.get(name);
+                    Elements declared = set;
+                    if (before != null && set.all.containsAll(before.all)) {
+                        declared = set.without(before.all);
+                    } else if (before != null) {
+                        script.append(command("flush set", name));
+                    }
+                    if (before == null || !declared.all.isEmpty() || referenced.contains(name)) {
+                        // After `flush set`, nft 0.9.8 crashes on a new set inside a table's
+                        // braces.
+                        script.append(command("add set", name + " " + declared.declaration()));
+                    }
+                });
+        if (!added.counters.isEmpty() || !added.chains.isEmpty()) {
+            script.append(added.text());
+        }
+        return script
+                + deletions("chain", loaded.chains, chains)
+                + deletions("set", loaded.sets, sets)
+                + deletions("counter", loaded.counters, counters);
+    }
+
+    private Set<String> hooks() {
+        return chains.values().stream()
+                .flatMap(it -> Stream.ofNullable(it.hook))
+                .collect(Collectors.toSet());
+    }
+
+    private Set<String> referencedSets() {
+        return chains.values().stream()
+                .flatMap(it -> it.rules.stream())
+                .flatMap(it -> SET_REFERENCE.matcher(it).results())
+                .map(it -> it.group(1))
+                .collect(Collectors.toSet());
+    }
+
+    private static String deletions(String kind, Map<String, ?> before, Map<String, ?> after) {
+        return before.keySet().stream()
+                .filter(it -> !after.containsKey(it))
+                .map(it -> command("delete " + kind, it))
+                .collect(Collectors.joining());
+    }
+
+    private static String command(String verb, String name) {
+        return verb + " " + TABLE + " " + name + "\n";
+    }
+}
