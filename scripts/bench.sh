@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-# bench_nodes nodes|monitoring|cni|attach|why|idle|discovery|stable|recovery [COUNT|REGEX]: the benchmarks that are system tests.
+# bench_nodes wide|nodes|monitoring|idle|discovery|stable|recovery [COUNT|REGEX]: the benchmarks that are system tests.
 bench_nodes() {
     local count=${2:-50} test=()
     if [[ $1 == nodes ]]; then
@@ -14,6 +14,8 @@ bench_nodes() {
     elif [[ $1 == monitoring ]]; then
         need_browser
         test=(-Dtest=MonitoringBenchmark -Dwarren.members="${2:-1000}")
+    elif [[ $1 == wide ]]; then
+        test=(-Dtest="WideBenchmark${2:+#$2}")
     elif [[ $1 == recovery ]]; then
         test=(-Dtest=RecoveryBenchmark -Dwarren.promises="${2:-.}")
     else
@@ -40,13 +42,13 @@ bench() {
     what=${1:-primitives}
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile | fleet) ;;
-        nodes | monitoring | cni | attach | why | idle | discovery | stable | recovery)
+        wide | nodes | monitoring | idle | discovery | stable | recovery)
             need_root
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, nodes, monitoring, cni, attach, why, idle, discovery, stable or recovery)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, wide, nodes, monitoring, idle, discovery, stable or recovery)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then

@@ -46,6 +46,11 @@ public final class ProcessCost {
         return parseCpuSeconds(read(pid, "stat"));
     }
 
+    /// The same, including the child processes that have exited.
+    public static double cpuSecondsWithChildren(long pid) {
+        return parseCpuSeconds(read(pid, "stat"), CSTIME);
+    }
+
     /// Total CPU seconds of this process, and of its child processes that have exited.
     public static double ownCpuSeconds() {
         return parseCpuSeconds(read(Path.of("/proc/self/stat")), CSTIME);

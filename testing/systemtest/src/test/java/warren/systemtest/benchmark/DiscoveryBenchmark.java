@@ -40,20 +40,11 @@ final class DiscoveryBenchmark {
         try (Lan one = new Lan();
                 Lan two = new Lan();
                 Lan three = new Lan()) {
-            WarrenNode unshared = loneNode(one, false, "off");
-            WarrenNode bystander = loneNode(two, true, "off");
-            WarrenNode serving = loneNode(three, true, "warren");
-            awaitSocket(serving);
+            WarrenNode unshared = loneNode(one, SavedContainers.COUNT, false, "off");
+            WarrenNode bystander = loneNode(two, SavedContainers.COUNT, true, "off");
+            WarrenNode serving = servingNode(three, SavedContainers.COUNT);
             for (int round = 0; round < ROUNDS; round++) {
-                String seconds =
-                        serving.machine()
-                                .sh(
-                                        "LC_ALL=C curl -fsS --noproxy '*' -o /run/list -w '%{time_total}' --unix-socket "
-                                                + DiscoveryChecks.SOCKET
-                                                + " x/containers/json");
-                samples.add(
-                        round == 0 ? "First list, ms" : "Later lists, ms",
-                        Double.parseDouble(seconds) * 1000);
+                samples.add(round == 0 ? "First list, ms" : "Later lists, ms", listMillis(serving));
                 Thread.sleep(Duration.ofSeconds(2));
                 if (round >= ROUNDS / 2) { // until then, the agents hold memory from their start
                     double base = residentMebibytes(unshared);
@@ -83,7 +74,7 @@ final class DiscoveryBenchmark {
                             "--health-retries=1"),
                     "sleep",
                     "1d");
-            restartWithContainers(cluster.a, true, "warren");
+            restartWithContainers(cluster.a, SavedContainers.COUNT, true, "warren");
             awaitSocket(cluster.a);
             try (UnixHttp docker =
                             new UnixHttp(
@@ -122,21 +113,35 @@ final class DiscoveryBenchmark {
                 new InputStreamReader(http.send("GET", target, new byte[0]).body(), UTF_8));
     }
 
-    private static WarrenNode loneNode(Lan lan, boolean shared, String discovery)
+    static WarrenNode servingNode(Lan lan, int containers) throws IOException {
+        WarrenNode node = loneNode(lan, containers, true, "warren");
+        awaitSocket(node);
+        return node;
+    }
+
+    static double listMillis(WarrenNode node) {
+        String curl =
+                "LC_ALL=C curl -fsS --noproxy '*' -o /run/list -w '%{time_total}' --unix-socket ";
+        return 1000
+                * Double.parseDouble(
+                        node.machine().sh(curl + DiscoveryChecks.SOCKET + " x/containers/json"));
+    }
+
+    private static WarrenNode loneNode(Lan lan, int containers, boolean shared, String discovery)
             throws IOException {
         WarrenNode node = Dist.node(lan, "a", 1);
         lan.gateway("out", 254);
         node.init();
-        restartWithContainers(node, shared, discovery);
+        restartWithContainers(node, containers, shared, discovery);
         return node;
     }
 
-    private static void restartWithContainers(WarrenNode node, boolean shared, String discovery)
-            throws IOException {
+    private static void restartWithContainers(
+            WarrenNode node, int containers, boolean shared, String discovery) throws IOException {
         node.await(
                 "it has claimed its addresses", agent -> !agent.status().node().blocks().isEmpty());
         node.stopAgent("TERM");
-        SavedContainers.add(node, shared);
+        SavedContainers.add(node, containers, shared);
         node.configure("discovery = " + discovery);
         node.startAgent();
     }

@@ -33,17 +33,17 @@ import warren.lab.WarrenNode;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
-/// Writes 5,000 Compose containers on 100 silent members into a stopped agent's state. No replica
+/// Writes Compose containers, 50 on each silent member, into a stopped agent's state. No replica
 /// on a live node replaces them, so discovery lists them all.
 final class SavedContainers {
-    private static final int NODES = 100;
+
     private static final int PER_NODE = 50;
     private static final int NAMES_PER_PAGE = 32;
-    static final int COUNT = NODES * PER_NODE;
+    static final int COUNT = 5000;
 
     private SavedContainers() {}
 
-    static void add(WarrenNode node, boolean shared) throws IOException {
+    static void add(WarrenNode node, int count, boolean shared) throws IOException {
         Path state = node.machine().file("/var/lib/warren");
         Path descriptions = Files.createDirectories(state.resolve("descriptions"));
         StateFiles.Records saved =
@@ -51,7 +51,7 @@ final class SavedContainers {
         List<KnownNode> nodes = new ArrayList<>(saved.nodes());
         List<NamePage> pages = new ArrayList<>();
         Random random = new Random(1);
-        for (IpPrefix block : freeBlocks(saved.nodes())) {
+        for (IpPrefix block : freeBlocks(saved.nodes(), count / PER_NODE)) {
             Identity identity = Identity.generate(random);
             NodeContent content =
                     AbsentMembers.content("10.200.0", nodes.size() + 2, random)
@@ -78,7 +78,7 @@ final class SavedContainers {
         Files.write(state.resolve("names"), NamesFile.encode(pages));
     }
 
-    private static List<IpPrefix> freeBlocks(List<KnownNode> nodes) {
+    private static List<IpPrefix> freeBlocks(List<KnownNode> nodes, int count) {
         List<IpPrefix> taken =
                 nodes.stream()
                         .flatMap(it -> it.record().content().claims().stream())
@@ -87,7 +87,7 @@ final class SavedContainers {
         return IntStream.range(1, 190)
                 .mapToObj(i -> IpPrefix.parse("10.100." + i + ".0/26"))
                 .filter(it -> !taken.contains(it))
-                .limit(NODES)
+                .limit(count)
                 .toList();
     }
 

@@ -6,33 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
-import warren.control.AttachRequest;
-import warren.control.DetachRequest;
 import warren.control.TrustRequest;
 import warren.lab.Await;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
 import warren.linux.namespace.NetworkNamespace;
-import warren.linux.netfilter.Nftables;
 import warren.systemtest.Dist;
 import warren.systemtest.Paths;
 
-/// `./dev bench stable`: a stable address compared with its replica's own address, and the time
-/// until clients know a change. The nodes use VXLAN, whose speed shows the translation's cost most.
+/// `./dev bench stable`: a stable address compared with its replica's own address. The nodes use
+/// VXLAN, whose speed shows the translation's cost most.
 @Tag("root")
 final class StableBenchmark {
     private static final int ROUNDS = 15;
-    private static final int CHANGES = 10;
+
     private static final int CONNECTIONS = 4000;
     private static final String REPLICA = "10.100.0.2";
     private static final String THROUGHPUT = "Stable throughput, % of direct";
@@ -139,58 +132,5 @@ final class StableBenchmark {
                         return CONNECTIONS * 1e9 / (System.nanoTime() - start);
                     });
         }
-    }
-
-    /// From the request that detaches or attaches the replica until every client's rules have
-    /// changed.
-    @ParameterizedTest
-    @CsvSource({"1, 300", "100, 1000"})
-    void change(int clients, int targetMillis) throws IOException, InterruptedException {
-        List<Nftables> tables = new ArrayList<>();
-        try {
-            for (int i = 0; i < clients; i++) {
-                addClient("c" + i);
-                try (NetworkNamespace namespace = open(a, "c" + i)) {
-                    tables.add(namespace.run(Nftables::open));
-                }
-            }
-            for (int round = 0; round < CHANGES; round++) {
-                Thread.sleep(Duration.ofSeconds(1));
-                List<Integer> before = new ArrayList<>();
-                for (Nftables table : tables) {
-                    before.add(table.generation());
-                }
-                long start = System.nanoTime();
-                boolean detaches = round % 2 == 0;
-                b.ask(
-                        agent ->
-                                detaches
-                                        ? agent.detach(new DetachRequest("app"))
-                                        : agent.attach(
-                                                new AttachRequest(
-                                                        "app", "/run/netns/app", null, null)));
-                samples.add(
-                        (detaches ? "Detach" : "Attach") + " request, ms",
-                        (System.nanoTime() - start) / 1e6);
-                for (int i = 0; i < clients; i++) {
-                    while (tables.get(i).generation() == before.get(i)) {
-                        assertTrue(System.nanoTime() - start < Await.TIMEOUT.toNanos(), a::log);
-                        Thread.sleep(2);
-                    }
-                }
-                samples.add(arrival(detaches, clients), (System.nanoTime() - start) / 1e6);
-            }
-            for (boolean detaches : new boolean[] {true, false}) {
-                assertTrue(
-                        samples.median(arrival(detaches, clients)) <= targetMillis,
-                        arrival(detaches, clients));
-            }
-        } finally {
-            tables.forEach(Nftables::close);
-        }
-    }
-
-    private static String arrival(boolean detaches, int clients) {
-        return (detaches ? "Detach" : "Attach") + " reaches " + clients + " client(s), ms";
     }
 }

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.systemtest.benchmark;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import warren.lab.ProcessCost;
+import warren.lab.WarrenNode;
+import warren.systemtest.explore.Pause;
+
+/// The rows of `./dev bench wide`. Each row has one value for each size, and is printed with the
+/// growth between the sizes.
+final class Costs {
+    /// What one operation costs, in milliseconds.
+    ///
+    /// @param cpu of the agent and of the programs that it runs
+    record Cost(double wall, double cpu) {}
+
+    /// Performs an operation once.
+    interface Operation {
+        /// @return the milliseconds that the caller has waited
+        double run(int round) throws IOException;
+    }
+
+    private final Map<String, Map<Integer, Double>> rows = new LinkedHashMap<>();
+
+    void add(String row, int size, double value) {
+        rows.computeIfAbsent(row, _ -> new TreeMap<>()).put(size, value);
+    }
+
+    void add(String row, int size, Cost cost) {
+        add(row + ", ms", size, cost.wall);
+        add(row + ", agent's CPU, ms", size, cost.cpu);
+    }
+
+    /// Repeats an operation after one round of warm-up. The result is the mean of the middle half
+    /// of the rounds, which leaves out the agent's periodic work.
+    ///
+    /// @param idleShare the agent's idle use of a core, which is subtracted
+    static Cost measure(WarrenNode node, double idleShare, int rounds, Operation operation)
+            throws IOException {
+        long pid = node.agent().pid();
+        List<Double> wall = new ArrayList<>();
+        List<Double> cpu = new ArrayList<>();
+        operation.run(0);
+        for (int round = 1; round <= rounds; round++) {
+            Stopwatch watch = new Stopwatch();
+            double before = ProcessCost.cpuSecondsWithChildren(pid);
+            wall.add(operation.run(round));
+            cpu.add(
+                    1000
+                            * (ProcessCost.cpuSecondsWithChildren(pid)
+                                    - before
+                                    - idleShare * watch.seconds()));
+        }
+        return new Cost(middleMean(wall), Math.max(0, middleMean(cpu)));
+    }
+
+    static double middleMean(List<Double> values) {
+        int quarter = values.size() / 4;
+        return values.stream()
+                .sorted()
+                .skip(quarter)
+                .limit(values.size() - 2L * quarter)
+                .mapToDouble(it -> it)
+                .average()
+                .orElseThrow();
+    }
+
+    /// The share of a core that the agent uses during one period of its full passes.
+    static double idleShare(WarrenNode node) {
+        long pid = node.agent().pid();
+        double before = ProcessCost.cpuSecondsWithChildren(pid);
+        Pause.of(Duration.ofSeconds(30));
+        return (ProcessCost.cpuSecondsWithChildren(pid) - before) / 30;
+    }
+
+    /// Waits for the passes that a change causes, whose delay grows with the node's containers.
+    static void settle(int containers) {
+        Pause.of(Duration.ofMillis(700 + 11L * containers));
+    }
+
+    static double millis(Runnable work) {
+        Stopwatch watch = new Stopwatch();
+        work.run();
+        return 1000 * watch.seconds();
+    }
+
+    void print() {
+        rows.forEach(
+                (row, values) -> {
+                    StringBuilder line = new StringBuilder("%-58s".formatted(row));
+                    values.forEach(
+                            (size, value) ->
+                                    line.append(
+                                            String.format(Locale.ROOT, "%6d: %9.2f", size, value)));
+                    List<Double> all = List.copyOf(values.values());
+                    if (all.size() > 1 && all.getFirst() > 0) {
+                        line.append(
+                                String.format(
+                                        Locale.ROOT,
+                                        "  growth %5.2f",
+                                        all.getLast() / all.getFirst()));
+                    }
+                    System.out.println(line);
+                });
+    }
+}
