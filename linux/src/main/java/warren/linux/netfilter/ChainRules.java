@@ -1,6 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netfilter;
 
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_NAME;
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_POLICY;
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_TABLE;
+import static warren.linux.netfilter.NftConstants.NFTA_DATA_VERDICT;
+import static warren.linux.netfilter.NftConstants.NFTA_EXPR_DATA;
+import static warren.linux.netfilter.NftConstants.NFTA_EXPR_NAME;
+import static warren.linux.netfilter.NftConstants.NFTA_IMMEDIATE_DATA;
+import static warren.linux.netfilter.NftConstants.NFTA_RULE_CHAIN;
+import static warren.linux.netfilter.NftConstants.NFTA_RULE_EXPRESSIONS;
+import static warren.linux.netfilter.NftConstants.NFTA_RULE_TABLE;
+import static warren.linux.netfilter.NftConstants.NFTA_VERDICT_CHAIN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETCHAIN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETRULE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWCHAIN;
+import static warren.linux.netfilter.NftConstants.NF_ACCEPT;
+
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -11,24 +27,15 @@ import warren.linux.netlink.PayloadWriter;
 
 /// Reads what the rules of one chain do.
 record ChainRules(Nftables nftables, NftChain chain) {
-    // Numbers of `include/uapi/linux/netfilter.h` and `nf_tables.h`.
-    static final int NFT_MSG_NEWCHAIN = 3;
-    private static final int NFTA_CHAIN_POLICY = 5;
-    private static final int NFTA_RULE_TABLE = 1;
-    static final int NFTA_EXPR_DATA = 2;
-    static final int NFTA_IMMEDIATE_DATA = 2;
-    private static final int NFTA_DATA_VERDICT = 2;
-    private static final int NFTA_VERDICT_CHAIN = 2;
-    private static final byte NF_ACCEPT = 1;
 
     boolean acceptsAllAfter(int leadingRules) throws IOException {
         PayloadWriter query =
-                head().string(NftChain.NFTA_CHAIN_TABLE, chain.table())
-                        .string(NftChain.NFTA_CHAIN_NAME, chain.name());
+                head().string(NFTA_CHAIN_TABLE, chain.table())
+                        .string(NFTA_CHAIN_NAME, chain.name());
         byte[] policy =
                 nftables.ask(
                                 "nftables chain " + chain.name(),
-                                Nftables.NFT_MSG_GETCHAIN,
+                                NFT_MSG_GETCHAIN,
                                 NFT_MSG_NEWCHAIN,
                                 query)
                         .get(NFTA_CHAIN_POLICY);
@@ -42,12 +49,10 @@ record ChainRules(Nftables nftables, NftChain chain) {
             return null;
         }
         AttributeReader expressions =
-                TableFingerprint.list(
-                        Nftables.values(rules.getFirst()), TableFingerprint.NFTA_RULE_EXPRESSIONS);
+                TableFingerprint.list(Nftables.values(rules.getFirst()), NFTA_RULE_EXPRESSIONS);
         while (expressions.next()) {
             AttributeReader expression = expressions.nested();
-            String name =
-                    expression.seek(TableFingerprint.NFTA_EXPR_NAME) ? expression.string() : "";
+            String name = expression.seek(NFTA_EXPR_NAME) ? expression.string() : "";
             if (!name.equals("counter")) {
                 return name.equals("immediate") ? target(expression) : null;
             }
@@ -68,9 +73,9 @@ record ChainRules(Nftables nftables, NftChain chain) {
 
     private List<NetlinkMessage> rules() throws IOException {
         return nftables.dump(
-                TableFingerprint.NFT_MSG_GETRULE,
+                NFT_MSG_GETRULE,
                 head().string(NFTA_RULE_TABLE, chain.table())
-                        .string(TableFingerprint.NFTA_RULE_CHAIN, chain.name()));
+                        .string(NFTA_RULE_CHAIN, chain.name()));
     }
 
     private PayloadWriter head() {

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netfilter;
 
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_HOOK;
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_NAME;
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_TABLE;
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_TYPE;
+import static warren.linux.netfilter.NftConstants.NFTA_HOOK_HOOKNUM;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -15,15 +21,9 @@ import warren.linux.netlink.PayloadReader;
 /// @param filterHook `input`, `forward` and so on for a base chain of type `filter`, or of a type
 ///     that [Nftables#chainsAt] was asked for; otherwise null
 public record NftChain(String family, String table, String name, @Nullable String filterHook) {
-    // Numbers of `include/uapi/linux/netfilter.h` and `nf_tables.h`.
     static final Map<Integer, String> FAMILIES = Map.of(1, "inet", 2, "ip", 10, "ip6");
     private static final List<String> HOOKS =
             List.of("prerouting", "input", "forward", "output", "postrouting");
-    static final int NFTA_CHAIN_TABLE = 1;
-    static final int NFTA_CHAIN_NAME = 3;
-    static final int NFTA_CHAIN_HOOK = 4;
-    private static final int NFTA_CHAIN_TYPE = 7;
-    private static final int NFTA_HOOK_HOOKNUM = 1;
 
     int familyNumber() {
         return FAMILIES.keySet().stream()

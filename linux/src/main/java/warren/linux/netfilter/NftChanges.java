@@ -7,13 +7,24 @@ import java.util.function.Predicate;
 
 /// What some transactions have changed in nftables. Immutable.
 ///
-/// @param isStructural whether a table, a base chain or a flowtable has changed, or anything may
-///     have changed because events were lost
-/// @param isComplete false if events were lost
 /// @param places where the changes are, as far as that is known
-public record NftChanges(boolean isStructural, boolean isComplete, Set<Place> places) {
-    public static final NftChanges NONE = new NftChanges(false, true, Set.of());
-    public static final NftChanges UNKNOWN = new NftChanges(true, false, Set.of());
+public record NftChanges(Extent extent, Set<Place> places) {
+    public static final NftChanges NONE = new NftChanges(Extent.CONTENT, Set.of());
+    public static final NftChanges UNKNOWN = new NftChanges(Extent.UNKNOWN, Set.of());
+
+    /// Each extent includes the ones before it.
+    public enum Extent {
+        /// Rules, sets and regular chains.
+        CONTENT,
+        /// Tables, base chains and flowtables.
+        STRUCTURE,
+        /// Events were lost, so anything may have changed.
+        UNKNOWN;
+
+        Extent and(Extent other) {
+            return compareTo(other) < 0 ? other : this;
+        }
+    }
 
     /// @param family as in [NftChain]; empty for the families that it does not know
     /// @param chain empty if the change is outside the table's chains, as for a set
@@ -31,15 +42,23 @@ public record NftChanges(boolean isStructural, boolean isComplete, Set<Place> pl
         return equals(NONE);
     }
 
+    public boolean isComplete() {
+        return extent != Extent.UNKNOWN;
+    }
+
+    /// Whether a table, a base chain or a flowtable may have changed.
+    public boolean isStructural() {
+        return extent != Extent.CONTENT;
+    }
+
     /// Whether a change may be at a place that meets the condition.
     public boolean mayAffect(Predicate<Place> condition) {
-        return !isComplete || places.stream().anyMatch(condition);
+        return !isComplete() || places.stream().anyMatch(condition);
     }
 
     public NftChanges and(NftChanges other) {
         Set<Place> all = new HashSet<>(places);
         all.addAll(other.places);
-        return new NftChanges(
-                isStructural || other.isStructural, isComplete && other.isComplete, all);
+        return new NftChanges(extent.and(other.extent), all);
     }
 }

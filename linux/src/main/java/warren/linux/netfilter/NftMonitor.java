@@ -1,6 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netfilter;
 
+import static warren.linux.netfilter.NftConstants.NFNLGRP_NFTABLES;
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_HOOK;
+import static warren.linux.netfilter.NftConstants.NFTA_CHAIN_NAME;
+import static warren.linux.netfilter.NftConstants.NFTA_GEN_ID;
+import static warren.linux.netfilter.NftConstants.NFTA_RULE_CHAIN;
+import static warren.linux.netfilter.NftConstants.NFTA_TABLE_NAME;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_DELCHAIN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_DELFLOWTABLE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_DELRULE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_DELTABLE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWCHAIN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWFLOWTABLE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWGEN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWRULE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWTABLE;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +28,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 import warren.linux.errno.ErrnoException;
+import warren.linux.netfilter.NftChanges.Extent;
 import warren.linux.netlink.NetlinkConstants;
 import warren.linux.netlink.NetlinkMessage;
 import warren.linux.netlink.NetlinkSocket;
@@ -19,13 +36,6 @@ import warren.linux.netlink.NetlinkSocket;
 /// Reports where each transaction has changed nftables, in the namespace of the thread that opens
 /// the monitor. The events wait in the socket until [#poll]. Not thread-safe.
 public final class NftMonitor implements AutoCloseable {
-    // Numbers of `include/uapi/linux/netfilter/nfnetlink.h` and `nf_tables.h`.
-    private static final int NFNLGRP_NFTABLES = 7;
-    private static final int NFT_MSG_NEWTABLE = 0;
-    private static final int NFT_MSG_DELTABLE = 2;
-    private static final int NFT_MSG_DELCHAIN = 5;
-    private static final int NFT_MSG_NEWFLOWTABLE = 22;
-    private static final int NFT_MSG_DELFLOWTABLE = 24;
 
     /// Holds the events for refilling sets with some ten thousand elements.
     private static final int RECEIVE_BUFFER = 1 << 21;
@@ -37,8 +47,7 @@ public final class NftMonitor implements AutoCloseable {
 
     // Of the transaction whose last event has not arrived.
     private final Set<NftChanges.Place> places = new HashSet<>();
-    private boolean isStructural;
-    private boolean isComplete = true;
+    private Extent extent = Extent.CONTENT;
 
     private NftMonitor(NetlinkSocket socket) {
         this.socket = socket;
@@ -65,13 +74,15 @@ public final class NftMonitor implements AutoCloseable {
                     batch != null;
                     batch = socket.receiveWaiting()) {
                 batch.messages().forEach(message -> accept(message, ended));
-                isComplete &= batch.malformed() == null;
+                if (batch.malformed() != null) {
+                    extent = Extent.UNKNOWN;
+                }
             }
         } catch (ErrnoException e) {
             if (e.errno() != Errno.ENOBUFS) {
                 throw e;
             }
-            isComplete = false;
+            extent = Extent.UNKNOWN;
         }
         return ended;
     }
@@ -79,37 +90,34 @@ public final class NftMonitor implements AutoCloseable {
     private void accept(NetlinkMessage message, List<Transaction> ended) {
         int type = message.type() & 0xff;
         Map<Integer, byte[]> values = Nftables.values(message);
-        if (type == Nftables.NFT_MSG_NEWGEN) {
-            byte[] id = values.getOrDefault(Nftables.NFTA_GEN_ID, new byte[0]);
+        if (type == NFT_MSG_NEWGEN) {
+            byte[] id = values.getOrDefault(NFTA_GEN_ID, new byte[0]);
             if (id.length == Integer.BYTES) {
                 ended.add(
                         new Transaction(
-                                ByteBuffer.wrap(id).getInt(),
-                                isComplete
-                                        ? new NftChanges(isStructural, true, places)
-                                        : NftChanges.UNKNOWN));
+                                ByteBuffer.wrap(id).getInt(), new NftChanges(extent, places)));
             }
             places.clear();
-            isStructural = false;
-            isComplete = true;
+            extent = Extent.CONTENT;
             return;
         }
         byte[] chain = null;
         switch (type) {
-            case ChainRules.NFT_MSG_NEWCHAIN, NFT_MSG_DELCHAIN -> {
-                chain = values.get(NftChain.NFTA_CHAIN_NAME);
-                isStructural |= values.containsKey(NftChain.NFTA_CHAIN_HOOK);
+            case NFT_MSG_NEWCHAIN, NFT_MSG_DELCHAIN -> {
+                chain = values.get(NFTA_CHAIN_NAME);
+                if (values.containsKey(NFTA_CHAIN_HOOK)) {
+                    extent = extent.and(Extent.STRUCTURE);
+                }
             }
-            case RandomDnat.NFT_MSG_NEWRULE, RandomDnat.NFT_MSG_DELRULE ->
-                    chain = values.get(TableFingerprint.NFTA_RULE_CHAIN);
+            case NFT_MSG_NEWRULE, NFT_MSG_DELRULE -> chain = values.get(NFTA_RULE_CHAIN);
             case NFT_MSG_NEWTABLE, NFT_MSG_DELTABLE, NFT_MSG_NEWFLOWTABLE, NFT_MSG_DELFLOWTABLE ->
-                    isStructural = true;
+                    extent = extent.and(Extent.STRUCTURE);
             default -> {}
         }
         places.add(
                 new NftChanges.Place(
                         NftChain.FAMILIES.getOrDefault(message.payload().field8(), ""),
-                        text(values.get(TableFingerprint.NFTA_TABLE_NAME)),
+                        text(values.get(NFTA_TABLE_NAME)),
                         text(chain)));
     }
 

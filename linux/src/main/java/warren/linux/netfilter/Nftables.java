@@ -1,6 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netfilter;
 
+import static warren.linux.netfilter.NftConstants.NFNL_MSG_BATCH_BEGIN;
+import static warren.linux.netfilter.NftConstants.NFNL_MSG_BATCH_END;
+import static warren.linux.netfilter.NftConstants.NFNL_SUBSYS_NFTABLES;
+import static warren.linux.netfilter.NftConstants.NFPROTO_INET;
+import static warren.linux.netfilter.NftConstants.NFPROTO_UNSPEC;
+import static warren.linux.netfilter.NftConstants.NFTA_COUNTER_PACKETS;
+import static warren.linux.netfilter.NftConstants.NFTA_DATA_VALUE;
+import static warren.linux.netfilter.NftConstants.NFTA_GEN_ID;
+import static warren.linux.netfilter.NftConstants.NFTA_OBJ_DATA;
+import static warren.linux.netfilter.NftConstants.NFTA_OBJ_NAME;
+import static warren.linux.netfilter.NftConstants.NFTA_OBJ_TABLE;
+import static warren.linux.netfilter.NftConstants.NFTA_OBJ_TYPE;
+import static warren.linux.netfilter.NftConstants.NFTA_RULE_CHAIN;
+import static warren.linux.netfilter.NftConstants.NFTA_SET_ELEM_KEY;
+import static warren.linux.netfilter.NftConstants.NFTA_SET_ELEM_LIST_ELEMENTS;
+import static warren.linux.netfilter.NftConstants.NFTA_SET_ELEM_LIST_SET;
+import static warren.linux.netfilter.NftConstants.NFTA_TABLE_NAME;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_DELRULE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETCHAIN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETFLOWTABLE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETGEN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETOBJ;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETRULE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETSETELEM;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWGEN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWOBJ;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_NEWRULE;
+import static warren.linux.netfilter.NftConstants.NFT_OBJECT_COUNTER;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,28 +52,6 @@ import warren.linux.netlink.PayloadWriter;
 
 /// Accesses nftables in a network namespace, without the program `nft`. Thread-safe.
 public final class Nftables implements AutoCloseable {
-    // Numbers of `include/uapi/linux/netfilter/nfnetlink.h` and `nf_tables.h`.
-    private static final int NFNL_SUBSYS_NFTABLES = 10;
-    private static final int NFNL_MSG_BATCH_BEGIN = 16;
-    private static final int NFNL_MSG_BATCH_END = 17;
-    static final int NFT_MSG_GETCHAIN = 4;
-    static final int NFT_MSG_NEWGEN = 15;
-    private static final int NFT_MSG_GETGEN = 16;
-    private static final int NFT_MSG_NEWOBJ = 18;
-    private static final int NFT_MSG_GETOBJ = 19;
-    private static final int NFT_MSG_GETFLOWTABLE = 23;
-    static final int NFTA_GEN_ID = 1;
-    private static final int NFTA_OBJ_TABLE = 1;
-    private static final int NFTA_OBJ_NAME = 2;
-    private static final int NFTA_OBJ_TYPE = 3;
-    private static final int NFTA_OBJ_DATA = 4;
-    private static final int NFTA_COUNTER_PACKETS = 2;
-    private static final int NFT_OBJECT_COUNTER = 1;
-    private static final int NFTA_SET_ELEM_KEY = 1;
-    static final int NFTA_DATA_VALUE = 1;
-
-    private static final int NFPROTO_UNSPEC = 0;
-    static final int NFPROTO_INET = 1;
 
     private final NetlinkSocket socket;
 
@@ -94,13 +101,12 @@ public final class Nftables implements AutoCloseable {
     public List<byte[]> keys(String table, String set) throws IOException {
         PayloadWriter query =
                 PayloadWriter.netfilter(NFPROTO_INET)
-                        .string(TableFingerprint.NFTA_TABLE_NAME, table)
-                        .string(TableFingerprint.NFTA_SET_ELEM_LIST_SET, set);
+                        .string(NFTA_TABLE_NAME, table)
+                        .string(NFTA_SET_ELEM_LIST_SET, set);
         List<byte[]> keys = new ArrayList<>();
-        for (NetlinkMessage part : dump(TableFingerprint.NFT_MSG_GETSETELEM, query)) {
+        for (NetlinkMessage part : dump(NFT_MSG_GETSETELEM, query)) {
             AttributeReader elements =
-                    TableFingerprint.list(
-                            values(part), TableFingerprint.NFTA_SET_ELEM_LIST_ELEMENTS);
+                    TableFingerprint.list(values(part), NFTA_SET_ELEM_LIST_ELEMENTS);
             while (elements.next()) {
                 byte[] key =
                         values(TableFingerprint.list(values(elements.nested()), NFTA_SET_ELEM_KEY))
@@ -165,7 +171,7 @@ public final class Nftables implements AutoCloseable {
 
     /// Whether a chain of an `inet` table exists and has not been flushed.
     public boolean hasRules(String table, String chain) throws IOException {
-        return !dump(TableFingerprint.NFT_MSG_GETRULE, inChain(table, chain)).isEmpty();
+        return !dump(NFT_MSG_GETRULE, inChain(table, chain)).isEmpty();
     }
 
     /// Replaces the rules of a `nat` chain of an `inet` table, in one transaction.
@@ -177,15 +183,13 @@ public final class Nftables implements AutoCloseable {
                 new PayloadWriter().field16(0).field8(0).field8(NFNL_SUBSYS_NFTABLES);
         List<NetlinkRequest> batch = new ArrayList<>();
         batch.add(new NetlinkRequest(operation, NFNL_MSG_BATCH_BEGIN, 0, header));
-        batch.add(
-                new NetlinkRequest(
-                        operation, type(RandomDnat.NFT_MSG_DELRULE), 0, inChain(table, chain)));
+        batch.add(new NetlinkRequest(operation, type(NFT_MSG_DELRULE), 0, inChain(table, chain)));
         for (RandomDnat translation : translations) {
             for (PayloadWriter rule : translation.rules(table, chain)) {
                 batch.add(
                         new NetlinkRequest(
                                 operation,
-                                type(RandomDnat.NFT_MSG_NEWRULE),
+                                type(NFT_MSG_NEWRULE),
                                 NetlinkConstants.NLM_F_CREATE | NetlinkConstants.NLM_F_APPEND,
                                 rule));
             }
@@ -205,8 +209,8 @@ public final class Nftables implements AutoCloseable {
     /// The start of a request about the rules of a chain.
     static PayloadWriter inChain(String table, String chain) {
         return PayloadWriter.netfilter(NFPROTO_INET)
-                .string(TableFingerprint.NFTA_TABLE_NAME, table)
-                .string(TableFingerprint.NFTA_RULE_CHAIN, chain);
+                .string(NFTA_TABLE_NAME, table)
+                .string(NFTA_RULE_CHAIN, chain);
     }
 
     /// Like [#dump], but holds only one message at a time.

@@ -1,6 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netfilter;
 
+import static warren.linux.netfilter.NftConstants.NFPROTO_IPV4;
+import static warren.linux.netfilter.NftConstants.NFTA_CMP_DATA;
+import static warren.linux.netfilter.NftConstants.NFTA_CMP_OP;
+import static warren.linux.netfilter.NftConstants.NFTA_CMP_SREG;
+import static warren.linux.netfilter.NftConstants.NFTA_DATA_VALUE;
+import static warren.linux.netfilter.NftConstants.NFTA_EXPR_DATA;
+import static warren.linux.netfilter.NftConstants.NFTA_EXPR_NAME;
+import static warren.linux.netfilter.NftConstants.NFTA_IMMEDIATE_DATA;
+import static warren.linux.netfilter.NftConstants.NFTA_IMMEDIATE_DREG;
+import static warren.linux.netfilter.NftConstants.NFTA_LIST_ELEM;
+import static warren.linux.netfilter.NftConstants.NFTA_META_DREG;
+import static warren.linux.netfilter.NftConstants.NFTA_META_KEY;
+import static warren.linux.netfilter.NftConstants.NFTA_NAT_FAMILY;
+import static warren.linux.netfilter.NftConstants.NFTA_NAT_REG_ADDR_MIN;
+import static warren.linux.netfilter.NftConstants.NFTA_NAT_TYPE;
+import static warren.linux.netfilter.NftConstants.NFTA_NG_DREG;
+import static warren.linux.netfilter.NftConstants.NFTA_NG_MODULUS;
+import static warren.linux.netfilter.NftConstants.NFTA_NG_TYPE;
+import static warren.linux.netfilter.NftConstants.NFTA_PAYLOAD_BASE;
+import static warren.linux.netfilter.NftConstants.NFTA_PAYLOAD_DREG;
+import static warren.linux.netfilter.NftConstants.NFTA_PAYLOAD_LEN;
+import static warren.linux.netfilter.NftConstants.NFTA_PAYLOAD_OFFSET;
+import static warren.linux.netfilter.NftConstants.NFTA_RULE_EXPRESSIONS;
+import static warren.linux.netfilter.NftConstants.NFT_CMP_EQ;
+import static warren.linux.netfilter.NftConstants.NFT_META_NFPROTO;
+import static warren.linux.netfilter.NftConstants.NFT_NAT_DNAT;
+import static warren.linux.netfilter.NftConstants.NFT_NG_RANDOM;
+import static warren.linux.netfilter.NftConstants.NFT_PAYLOAD_NETWORK_HEADER;
+import static warren.linux.netfilter.NftConstants.NFT_REG_1;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,33 +42,6 @@ import warren.net.IpAddress;
 ///
 /// @param targets if there is none, nothing is translated
 public record RandomDnat(IpAddress address, List<IpAddress> targets) {
-    // Numbers of `include/uapi/linux/netfilter.h` and `nf_tables.h`.
-    static final int NFT_MSG_NEWRULE = 6;
-    static final int NFT_MSG_DELRULE = 8;
-    private static final int NFPROTO_IPV4 = 2;
-    private static final int NFTA_LIST_ELEM = 1;
-    private static final int NFT_REG_1 = 1;
-    private static final int NFTA_META_DREG = 1;
-    private static final int NFTA_META_KEY = 2;
-    private static final int NFT_META_NFPROTO = 15;
-    private static final int NFTA_PAYLOAD_DREG = 1;
-    private static final int NFTA_PAYLOAD_BASE = 2;
-    private static final int NFTA_PAYLOAD_OFFSET = 3;
-    private static final int NFTA_PAYLOAD_LEN = 4;
-    private static final int NFT_PAYLOAD_NETWORK_HEADER = 1;
-    private static final int NFTA_CMP_SREG = 1;
-    private static final int NFTA_CMP_OP = 2;
-    private static final int NFTA_CMP_DATA = 3;
-    private static final int NFT_CMP_EQ = 0;
-    private static final int NFTA_NG_DREG = 1;
-    private static final int NFTA_NG_MODULUS = 2;
-    private static final int NFTA_NG_TYPE = 3;
-    private static final int NFT_NG_RANDOM = 1;
-    private static final int NFTA_IMMEDIATE_DREG = 1;
-    private static final int NFTA_NAT_TYPE = 1;
-    private static final int NFTA_NAT_FAMILY = 2;
-    private static final int NFTA_NAT_REG_ADDR_MIN = 3;
-    private static final int NFT_NAT_DNAT = 1;
 
     /// The requests that append the rules to a chain of an `inet` table. In the syntax of `nft`,
     /// the rules for two targets are:
@@ -55,7 +58,7 @@ public record RandomDnat(IpAddress address, List<IpAddress> targets) {
             rules.add(
                     Nftables.inChain(table, chain)
                             .nested(
-                                    TableFingerprint.NFTA_RULE_EXPRESSIONS,
+                                    NFTA_RULE_EXPRESSIONS,
                                     rule -> {
                                         matchAddress(rule);
                                         if (choices > 1) {
@@ -103,7 +106,7 @@ public record RandomDnat(IpAddress address, List<IpAddress> targets) {
                 it ->
                         value(
                                 it.big32(NFTA_IMMEDIATE_DREG, NFT_REG_1),
-                                ChainRules.NFTA_IMMEDIATE_DATA,
+                                NFTA_IMMEDIATE_DATA,
                                 target.toBytes()));
         expression(
                 rule,
@@ -126,14 +129,11 @@ public record RandomDnat(IpAddress address, List<IpAddress> targets) {
     }
 
     private static void value(PayloadWriter expression, int attribute, byte[] bytes) {
-        expression.nested(attribute, it -> it.bytes(Nftables.NFTA_DATA_VALUE, bytes));
+        expression.nested(attribute, it -> it.bytes(NFTA_DATA_VALUE, bytes));
     }
 
     private static void expression(PayloadWriter rule, String name, Consumer<PayloadWriter> data) {
         rule.nested(
-                NFTA_LIST_ELEM,
-                it ->
-                        it.string(TableFingerprint.NFTA_EXPR_NAME, name)
-                                .nested(ChainRules.NFTA_EXPR_DATA, data));
+                NFTA_LIST_ELEM, it -> it.string(NFTA_EXPR_NAME, name).nested(NFTA_EXPR_DATA, data));
     }
 }

@@ -2,6 +2,20 @@
 package warren.linux.netfilter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static warren.linux.netfilter.NftConstants.NFPROTO_INET;
+import static warren.linux.netfilter.NftConstants.NFTA_EXPR_NAME;
+import static warren.linux.netfilter.NftConstants.NFTA_RULE_CHAIN;
+import static warren.linux.netfilter.NftConstants.NFTA_RULE_EXPRESSIONS;
+import static warren.linux.netfilter.NftConstants.NFTA_SET_ELEM_LIST_ELEMENTS;
+import static warren.linux.netfilter.NftConstants.NFTA_SET_ELEM_LIST_SET;
+import static warren.linux.netfilter.NftConstants.NFTA_SET_NAME;
+import static warren.linux.netfilter.NftConstants.NFTA_SET_TIMEOUT;
+import static warren.linux.netfilter.NftConstants.NFTA_TABLE_NAME;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETCHAIN;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETRULE;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETSET;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETSETELEM;
+import static warren.linux.netfilter.NftConstants.NFT_MSG_GETTABLE;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,21 +34,6 @@ import warren.linux.netlink.PayloadWriter;
 /// Hashes what affects packet handling in one `inet` table: its flags, chains, rules and set
 /// elements, but not the values of counters or elements that expire. Single use.
 final class TableFingerprint {
-    // Numbers of `include/uapi/linux/netfilter/nf_tables.h`.
-    private static final int NFT_MSG_GETTABLE = 1;
-    static final int NFT_MSG_GETRULE = 7;
-    private static final int NFT_MSG_GETSET = 10;
-    static final int NFT_MSG_GETSETELEM = 13;
-    static final int NFTA_RULE_CHAIN = 2;
-    static final int NFTA_RULE_EXPRESSIONS = 4;
-    static final int NFTA_EXPR_NAME = 1;
-    private static final int NFTA_SET_NAME = 2;
-    private static final int NFTA_SET_TIMEOUT = 11;
-    static final int NFTA_SET_ELEM_LIST_SET = 2;
-    static final int NFTA_SET_ELEM_LIST_ELEMENTS = 3;
-
-    /// The attribute with the table's name, in every kind of message.
-    static final int NFTA_TABLE_NAME = 1;
 
     private static final byte[] COUNTER = "counter\0".getBytes(UTF_8);
     private static final byte[] EMPTY = {};
@@ -59,8 +58,7 @@ final class TableFingerprint {
             return "";
         }
         tables.getFirst().values().forEach(digest::update);
-        dump(Nftables.NFT_MSG_GETCHAIN, query())
-                .forEach(chain -> chain.values().forEach(digest::update));
+        dump(NFT_MSG_GETCHAIN, query()).forEach(chain -> chain.values().forEach(digest::update));
         nftables.scan(NFT_MSG_GETRULE, query(), rule -> addRule(Nftables.values(rule)));
         for (Map<Integer, byte[]> set : dump(NFT_MSG_GETSET, query())) {
             if (!set.containsKey(NFTA_SET_TIMEOUT)) {
@@ -100,7 +98,7 @@ final class TableFingerprint {
     }
 
     private PayloadWriter query() {
-        return PayloadWriter.netfilter(Nftables.NFPROTO_INET).bytes(NFTA_TABLE_NAME, table);
+        return PayloadWriter.netfilter(NFPROTO_INET).bytes(NFTA_TABLE_NAME, table);
     }
 
     /// The kernel filters only some kinds of dump by table.

@@ -23,12 +23,7 @@ final class NetlinkNumbersTest {
                     "warren.linux.netlink.GenericFamily",
                     "warren.linux.wireguard.WireguardConstants",
                     "warren.linux.route.RtnetlinkConstants",
-                    "warren.linux.netfilter.Nftables",
-                    "warren.linux.netfilter.NftChain",
-                    "warren.linux.netfilter.TableFingerprint",
-                    "warren.linux.netfilter.ChainRules",
-                    "warren.linux.netfilter.NftMonitor",
-                    "warren.linux.netfilter.RandomDnat",
+                    "warren.linux.netfilter.NftConstants",
                     "warren.linux.conntrack.ConnectionTable",
                     "warren.linux.sockdiag.SocketDiag",
                     "warren.linux.sockdiag.TcpConnections",
@@ -36,7 +31,7 @@ final class NetlinkNumbersTest {
                     "warren.linux.namespace.NetworkNamespace");
 
     private static final Set<String> OUR_OWN =
-            Set.of("RTPROT_WARREN", "NLA_MAX_LENGTH", "OPEN", "ID_BYTES", "RECEIVE_BUFFER");
+            Set.of("RTPROT_WARREN", "NLA_MAX_LENGTH", "OPEN", "ID_BYTES");
 
     @Test
     void everyConstantHasTheValueOfTheKernelHeaders() throws Exception {
