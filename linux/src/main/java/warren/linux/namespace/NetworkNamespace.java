@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -149,15 +150,16 @@ public final class NetworkNamespace implements AutoCloseable {
     private static NamespaceId identify(int fd) throws NamespaceException {
         var path = Path.of("/proc/self/fd/" + fd);
         try {
-            return new NamespaceId(number(path, "unix:dev"), number(path, "unix:ino"));
+            Map<String, Object> file = Files.readAttributes(path, "unix:dev,ino");
+            return new NamespaceId(number(file, "dev"), number(file, "ino"));
         } catch (IOException e) {
             throw new NamespaceException(
                     NamespaceException.Reason.FAILED, "stat " + path + ": " + e.getMessage());
         }
     }
 
-    private static long number(Path path, String attribute) throws IOException {
-        if (Files.getAttribute(path, attribute) instanceof Long number) {
+    private static long number(Map<String, Object> file, String attribute) throws IOException {
+        if (file.get(attribute) instanceof Long number) {
             return number;
         }
         throw new IOException("no " + attribute);

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -32,8 +33,8 @@ import warren.linux.libc.SocketCalls;
 /// Thread-safe: one call at a time holds `lock`; `close` wakes it up first. Keeps no copy of what
 /// it sent or received, because it may hold keys.
 public final class NetlinkSocket implements AutoCloseable {
-    /// The largest message of a kernel dump. The buffer grows if there is a larger one.
-    private static final int INITIAL_BUFFER = 32 * 1024;
+    /// The kernel fills each datagram of a dump up to the size of the receiver's buffer.
+    private static final int MIN_BUFFER = 32 * 1024;
 
     /// The kernel answers within the call that sends the request. The timeout only keeps a bug from
     /// causing a hang.
@@ -50,19 +51,17 @@ public final class NetlinkSocket implements AutoCloseable {
     private final Fd fd;
     private final EventFd wakeUp;
     private final int port;
-    private final Arena arena = Arena.ofShared();
+
     private final ReentrantLock lock = new ReentrantLock();
 
     private volatile boolean closed;
 
+    /// The socket has no shared arena, because closing one interrupts every thread of the JVM.
     @GuardedBy("lock")
-    private final Poll poll = new Poll(arena, 2);
+    private final Poll poll = new Poll(Arena.ofAuto(), 2);
 
     @GuardedBy("lock")
     private final int readable;
-
-    @GuardedBy("lock")
-    private MemorySegment buffer = arena.allocate(INITIAL_BUFFER);
 
     @GuardedBy("lock")
     private int sequence;
@@ -256,7 +255,6 @@ public final class NetlinkSocket implements AutoCloseable {
             if (fd.isOpen()) {
                 fd.close();
                 wakeUp.close();
-                arena.close();
             }
         } finally {
             lock.unlock();
@@ -348,28 +346,42 @@ public final class NetlinkSocket implements AutoCloseable {
     @GuardedBy("lock")
     private byte[] receiveDatagram() throws ErrnoException {
         int peek = SocketCalls.MSG_PEEK | SocketCalls.MSG_TRUNC | SocketCalls.MSG_DONTWAIT;
-        int length = Outcome.check(SocketCalls.recv(fd.number(), buffer, peek), "recv netlink");
-        if (length > buffer.byteSize()) {
-            buffer = arena.allocate(length);
-        }
-        int got =
+        int length =
                 Outcome.check(
-                        SocketCalls.recv(fd.number(), buffer, SocketCalls.MSG_DONTWAIT),
-                        "recv netlink");
-        MemorySegment datagram = buffer.asSlice(0, got);
-        byte[] copy = datagram.toArray(JAVA_BYTE);
-        datagram.fill((byte) 0);
-        return copy;
+                        SocketCalls.recv(fd.number(), MemorySegment.NULL, peek), "recv netlink");
+        try (Arena call = Arena.ofConfined()) {
+            MemorySegment buffer = call.allocate(Math.max(length, MIN_BUFFER));
+            int got =
+                    Outcome.check(
+                            SocketCalls.recv(fd.number(), buffer, SocketCalls.MSG_DONTWAIT),
+                            "recv netlink");
+            MemorySegment datagram = buffer.asSlice(0, got);
+            byte[] copy = datagram.toArray(JAVA_BYTE);
+            datagram.fill((byte) 0);
+            return copy;
+        }
     }
 
-    /// After an overflow, the kernel drops further events silently until the socket is empty
-    /// (`NETLINK_S_CONGESTED`, `net/netlink/af_netlink.c`).
-    @GuardedBy("lock")
-    private void dropWaiting() {
-        int got;
-        do {
-            got = SocketCalls.recv(fd.number(), buffer, SocketCalls.MSG_DONTWAIT);
-        } while (got >= 0 || got == -Errno.ENOBUFS);
+    /// Discards the waiting events, and returns whether there were any. After an overflow, the
+    /// kernel drops further events silently until the socket is empty (`NETLINK_S_CONGESTED`,
+    /// `net/netlink/af_netlink.c`).
+    @CanIgnoreReturnValue
+    public boolean dropWaiting() {
+        lock.lock();
+        try {
+            boolean any = false;
+            while (!closed) {
+                int got =
+                        SocketCalls.recv(fd.number(), MemorySegment.NULL, SocketCalls.MSG_DONTWAIT);
+                if (got < 0 && got != -Errno.ENOBUFS) {
+                    break;
+                }
+                any = true;
+            }
+            return any;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void setOption(int option, int value, String name) throws IOException {

@@ -66,7 +66,8 @@ public final class NetworkMonitor implements AutoCloseable {
         return open(topics, RECEIVE_BUFFER);
     }
 
-    static NetworkMonitor open(Set<Topic> topics, int receiveBuffer) throws IOException {
+    /// @param receiveBuffer in bytes
+    public static NetworkMonitor open(Set<Topic> topics, int receiveBuffer) throws IOException {
         var socket = NetlinkSocket.open(NetlinkConstants.NETLINK_ROUTE);
         try {
             socket.receiveBuffer(receiveBuffer);
@@ -106,6 +107,12 @@ public final class NetworkMonitor implements AutoCloseable {
             }
         }
         return pending.remove();
+    }
+
+    /// Discards the waiting events, and returns whether there were any. The kernel queues an event
+    /// before the call that makes the change returns. Use either this method or [#receive].
+    public boolean hasChanged() {
+        return socket.dropWaiting();
     }
 
     @Override

@@ -135,6 +135,18 @@ public final class Rtnetlink implements AutoCloseable {
                 AddressCodec::decode);
     }
 
+    /// The addresses in the namespace of a veth's other end, without entering that namespace. Empty
+    /// if both ends are in this namespace.
+    public List<AssignedAddress> addressesBehind(Link veth) throws IOException {
+        if (veth.peerNamespace() < 0) {
+            return List.of();
+        }
+        PayloadWriter query =
+                AddressCodec.query()
+                        .u32(RtnetlinkConstants.IFA_TARGET_NETNSID, veth.peerNamespace());
+        return list("address", RtnetlinkConstants.RTM_GETADDR, query, AddressCodec::decode);
+    }
+
     public void addressAdd(AssignedAddress address) throws IOException {
         addressNew("add", CREATE, address);
     }

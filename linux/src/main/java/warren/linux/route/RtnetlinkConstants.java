@@ -61,6 +61,7 @@ public final class RtnetlinkConstants {
     static final int IFA_ADDRESS = 1;
     static final int IFA_LOCAL = 2;
     static final int IFA_FLAGS = 8;
+    static final int IFA_TARGET_NETNSID = 10;
 
     static final int RTA_DST = 1;
     static final int RTA_OIF = 4;
