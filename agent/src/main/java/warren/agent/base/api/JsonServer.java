@@ -14,7 +14,6 @@ import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.helidon.webserver.http1.Http1Config;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.UnixDomainSocketAddress;
@@ -23,7 +22,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -34,10 +32,6 @@ public final class JsonServer implements AutoCloseable {
     private static final Logger LOG = System.getLogger(JsonServer.class.getName());
 
     private static final int CHECK_SECONDS = 3;
-
-    /// Requests with a longer body take turns, because their parsed form can need thirty times
-    /// the memory.
-    private static final int SMALL_BODY = 8 << 10;
 
     /// Docker sends an empty `Host`, and a Unix socket has none.
     @SuppressWarnings("removal") // Helidon offers nothing in its place yet
@@ -50,8 +44,7 @@ public final class JsonServer implements AutoCloseable {
     }
 
     private final Path socket;
-    private final int bodyLimit;
-    private final Semaphore largeBody = new Semaphore(1, true);
+    private final RequestBodies bodies;
     private final BeforeRestore beforeRestore;
     private final Consumer<HttpRouting.Builder> routing;
     private final AtomicInteger running = new AtomicInteger();
@@ -69,7 +62,7 @@ public final class JsonServer implements AutoCloseable {
             throws IOException {
         this.beforeRestore = beforeRestore;
         this.socket = socket;
-        this.bodyLimit = bodyLimit;
+        this.bodies = new RequestBodies(bodyLimit);
         this.routing = routing;
         this.server = listen();
     }
@@ -78,7 +71,7 @@ public final class JsonServer implements AutoCloseable {
     /// replaced. The directory must be private: it alone protects the socket between bind and
     /// chmod.
     ///
-    /// @param bodyLimit in bytes; a longer request gets the status 413
+    /// @param bodyLimit see [RequestBodies]
     public static JsonServer start(
             Path socket, int bodyLimit, Consumer<HttpRouting.Builder> routing) throws IOException {
         return start(socket, bodyLimit, routing, () -> {});
@@ -101,13 +94,12 @@ public final class JsonServer implements AutoCloseable {
                 WebServer.builder()
                         .bindAddress(UnixDomainSocketAddress.of(socket))
                         .shutdownHook(false)
-                        .maxPayloadSize(bodyLimit)
+                        .maxPayloadSize(bodies.limit)
                         .addProtocol(ANY_HOST)
                         .routing(
                                 builder ->
                                         routing.accept(
-                                                builder.addFilter(this::count)
-                                                        .addFilter(this::takeTurns)))
+                                                builder.addFilter(this::count).addFilter(bodies)))
                         .build();
         started.start();
         try {
@@ -125,20 +117,6 @@ public final class JsonServer implements AutoCloseable {
             chain.proceed();
         } finally {
             running.decrementAndGet();
-        }
-    }
-
-    private void takeTurns(FilterChain chain, RoutingRequest request, RoutingResponse response) {
-        if (!request.content().hasEntity()
-                || request.headers().contentLength().orElse(Long.MAX_VALUE) <= SMALL_BODY) {
-            chain.proceed();
-            return;
-        }
-        largeBody.acquireUninterruptibly();
-        try {
-            chain.proceed();
-        } finally {
-            largeBody.release();
         }
     }
 
@@ -183,13 +161,8 @@ public final class JsonServer implements AutoCloseable {
     }
 
     /// A request's body, which may be empty.
-    public static byte[] body(ServerRequest request) throws IOException {
-        if (!request.content().hasEntity()) {
-            return new byte[0];
-        }
-        try (InputStream stream = request.content().inputStream()) {
-            return stream.readAllBytes(); // Helidon enforces the limit, also for chunks
-        }
+    public static byte[] body(ServerRequest request) {
+        return RequestBodies.of(request);
     }
 
     /// Sends the response and closes the connection, for clients that read until end of file.

@@ -71,6 +71,25 @@ final class JsonServerTest {
     }
 
     @Test
+    void largeRequestsShareTheLimitAndNeverWaitForEachOther() throws Exception {
+        FutureTask<Integer> slow = new FutureTask<>(() -> post("/slow", 700_000));
+        Thread.ofVirtual().start(slow);
+        entered.await();
+        assertEquals(200, post("/", 100_000));
+        assertEquals(413, post("/", 400_000));
+        assertEquals(200, post("/", 100));
+        released.countDown();
+        assertEquals(200, slow.get());
+        Eventually.holds("the limit is free again", () -> post("/", HttpApi.BODY_LIMIT) == 200);
+    }
+
+    private int post(String path, int bytes) throws IOException {
+        try (UnixHttp http = new UnixHttp(socket, Duration.ofSeconds(60))) {
+            return http.send("POST", path, new byte[bytes]).status();
+        }
+    }
+
+    @Test
     void aClosedServerStaysClosed() throws IOException {
         server.close();
         Files.deleteIfExists(socket);
