@@ -7,6 +7,7 @@ import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -41,9 +42,13 @@ final class AccessChains {
     /// More single ports than this for one name go into a set.
     private static final int FEW_PORTS = 2;
 
+    /// A name that more entries list always has a set, so that its first or last client does not
+    /// change all their chains.
+    private static final int FEW_ENTRIES = 4;
+
     private static final String REPLY_CHAIN = "wr_access";
     private static final String CHAIN = "wr_clients";
-    private static final String PENDING_CHAIN = "wr_pending";
+    private static final String PENDING_SET = "wr_pending";
     private static final String CLOSED_CHAIN = "wr_closed";
 
     /// Conntrack may take a SYN for a reply if it has an entry from the address's previous
@@ -55,6 +60,11 @@ final class AccessChains {
     private final NftScript script;
     private final AccessFilters filters;
     private final List<Family> families;
+
+    /// How many entries list each name.
+    private final Map<Clients, Integer> listings = new HashMap<>();
+
+    private final Map<Clients, List<String>> sourceMatches = new HashMap<>();
 
     /// The interfaces that lead to other nodes.
     private final List<String> nodeLinks;
@@ -103,19 +113,19 @@ final class AccessChains {
         }
     }
 
-    /// Adds the chains that close the containers whose rule is pending. Every Docker container
-    /// without the option starts that way, so the chains exist even while no rule is pending.
+    /// Closes the containers whose rule is pending. Every Docker container without the option
+    /// starts
+    /// that way, so the chain exists even while no rule is pending. A set lists the containers,
+    /// because `nft` takes 3 ms to add an element, but 18 ms to change a chain.
     void addPending() {
-        script.add(Hook.EARLY_FORWARD, "jump " + PENDING_CHAIN);
+        script.set(
+                PENDING_SET,
+                "typeof iifname",
+                filters.pending().stream().map(it -> NftScript.quote(it.link())));
+        script.add(Hook.EARLY_FORWARD, "oifname @" + PENDING_SET + " jump " + CLOSED_CHAIN);
         addReplies(CLOSED_CHAIN);
         addExemptions(CLOSED_CHAIN);
         script.add(CLOSED_CHAIN, "$drop");
-        for (Target target : filters.pending()) {
-            script.add(
-                    PENDING_CHAIN,
-                    "oifname " + NftScript.quote(target.link()) + " goto " + CLOSED_CHAIN);
-        }
-        script.add(PENDING_CHAIN, "return");
     }
 
     private void addReplies(String chain) {
@@ -158,6 +168,11 @@ final class AccessChains {
         addExemptions(CHAIN);
         families.forEach(this::addSearch);
         script.add(CHAIN, "$drop");
+        filters.targets().stream()
+                .flatMap(it -> it.permits().stream())
+                .map(Permit::clients)
+                .filter(Objects::nonNull)
+                .forEach(it -> listings.merge(it, 1, Integer::sum));
         filters.targets().forEach(target -> addChain(target, refused));
     }
 
@@ -179,12 +194,12 @@ final class AccessChains {
                                         Collectors.toList()));
         byClients.forEach(
                 (clients, permits) -> {
-                    for (String source : clients.map(this::sourceMatches).orElse(List.of(""))) {
-                        portMatches(permits)
-                                .forEach(
-                                        port ->
-                                                script.add(
-                                                        chain(target), source + port + "return"));
+                    List<String> sources =
+                            clients.map(it -> sourceMatches.computeIfAbsent(it, this::addSources))
+                                    .orElse(List.of(""));
+                    for (String port :
+                            sources.isEmpty() ? List.<String>of() : portMatches(permits)) {
+                        sources.forEach(it -> script.add(chain(target), it + port + "return"));
                     }
                 });
         addOwnConnections(target);
@@ -229,24 +244,21 @@ final class AccessChains {
         return first + (first == last ? "" : "-" + last);
     }
 
-    /// A name with one address needs no set. The kernel finds sets in a list, so there should be
-    /// few.
-    private List<String> sourceMatches(Clients clients) {
+    /// Returns the matches for a name's clients. A rarely listed name with one address gets no set,
+    /// because the kernel finds sets in a list, so there should be few.
+    private List<String> addSources(Clients clients) {
         List<IpAddress> addresses = clients.addresses();
+        boolean hasSet = addresses.size() > 1 || listings.getOrDefault(clients, 0) > FEW_ENTRIES;
         List<String> matches = new ArrayList<>();
-        for (Family family : addresses.isEmpty() ? List.<Family>of() : families) {
-            String field = family.match + " saddr";
-            String set = "wr_from" + family.version + "_" + clients.key();
-            if (addresses.size() > 1 && !script.hasSet(set)) {
-                script.set(set, "typeof " + field, addresses.stream().map(family.address));
+        for (Family family : families) {
+            String field = family.match + " saddr ";
+            if (hasSet) {
+                String set = "wr_from" + family.version + "_" + clients.key();
+                script.set(set, "typeof " + field.strip(), addresses.stream().map(family.address));
+                matches.add(field + "@" + set + " ");
+            } else {
+                addresses.forEach(it -> matches.add(field + family.address.apply(it) + " "));
             }
-            matches.add(
-                    field
-                            + " "
-                            + (addresses.size() > 1
-                                    ? "@" + set
-                                    : family.address.apply(addresses.getFirst()))
-                            + " ");
         }
         return matches;
     }
@@ -283,7 +295,9 @@ final class AccessChains {
         if (permit.protocols().size() == 1) {
             return permit.protocols().getFirst() + ports;
         }
-        script.set("wr_transports", "typeof meta l4proto", Stream.of("tcp", "udp"));
+        if (!script.hasSet("wr_transports")) {
+            script.set("wr_transports", "typeof meta l4proto", Stream.of("tcp", "udp"));
+        }
         return "meta l4proto @wr_transports th" + ports;
     }
 

@@ -16,37 +16,23 @@ import warren.linux.netfilter.Nftables;
 ///
 /// Until the next reload, an outdated value can hide a drop from `warren status` or cost a probe,
 /// but it cannot admit a forbidden packet.
-record HostFilters(boolean input, boolean output) {
-    static final HostFilters BOTH = new HostFilters(true, true);
+///
+/// @param chains the base chains whose rules can change the result
+record HostFilters(boolean input, boolean output, Set<NftChanges.Place> chains) {
+    static final HostFilters BOTH = new HostFilters(true, true, Set.of());
 
-    static HostFilters find(Nftables nftables) {
-        if (hasLegacyTables()) {
-            return BOTH;
-        }
-        try {
-            return new HostFilters(
-                    anyFilters(nftables, atInput(nftables)),
-                    anyFilters(nftables, atOutput(nftables)));
-        } catch (IOException _) { // as when a chain is deleted meanwhile
-            return BOTH;
-        }
-    }
-
-    /// The base chains whose rules can change the result of [#find].
-    static Set<NftChanges.Place> chains(Nftables nftables) throws IOException {
-        return Stream.concat(atInput(nftables).stream(), atOutput(nftables).stream())
-                .map(NftChanges.Place::of)
-                .collect(Collectors.toSet());
-    }
-
-    /// Source NAT at input must see probes with the tunnel's port.
-    private static List<NftChain> atInput(Nftables nftables) throws IOException {
-        return nftables.chainsAt("input", Set.of("filter", "nat"));
-    }
-
-    /// Leaves out NAT, which Docker has at this hook.
-    private static List<NftChain> atOutput(Nftables nftables) throws IOException {
-        return nftables.chainsAt("output", Set.of("filter", "route"));
+    static HostFilters find(Nftables nftables) throws IOException {
+        // Source NAT at input must see probes with the tunnel's port.
+        List<NftChain> input = nftables.chainsAt("input", Set.of("filter", "nat"));
+        // Leaves out NAT, which Docker has at this hook.
+        List<NftChain> output = nftables.chainsAt("output", Set.of("filter", "route"));
+        boolean legacy = hasLegacyTables();
+        return new HostFilters(
+                legacy || anyFilters(nftables, input),
+                legacy || anyFilters(nftables, output),
+                Stream.concat(input.stream(), output.stream())
+                        .map(NftChanges.Place::of)
+                        .collect(Collectors.toSet()));
     }
 
     /// Whether legacy iptables may filter. It announces no changes, so any table counts, even
@@ -60,13 +46,17 @@ record HostFilters(boolean input, boolean output) {
         }
     }
 
-    private static boolean anyFilters(Nftables nftables, List<NftChain> chains) throws IOException {
-        for (NftChain chain : chains) {
-            if (!NftRuleset.owns(chain) && !isUnused(nftables, chain)) {
-                return true;
+    private static boolean anyFilters(Nftables nftables, List<NftChain> chains) {
+        try {
+            for (NftChain chain : chains) {
+                if (!NftRuleset.owns(chain) && !isUnused(nftables, chain)) {
+                    return true;
+                }
             }
+            return false;
+        } catch (IOException _) { // as when a chain is deleted meanwhile
+            return true;
         }
-        return false;
     }
 
     /// The jump that [HostFirewall] has inserted stays after the firewall's own rules are gone.

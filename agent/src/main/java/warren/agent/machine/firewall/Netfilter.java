@@ -82,7 +82,7 @@ public final class Netfilter implements PacketFilter {
 
     @Override
     public boolean pollChanges() {
-        table.save();
+        table.saveIfSettled();
         monitor.sampleIfDue(System.nanoTime());
         boolean bypassedChanged = bypassed.pollLegacy();
         return table.pollLegacyFilters() || !firewall.isInstalledInLegacy() || bypassedChanged;

@@ -64,6 +64,31 @@ final class NftHistory implements AutoCloseable {
         }
     }
 
+    /// Reads other programs' tables, and then replaces Warren's table in one transaction.
+    interface Replacement {
+        void run() throws IOException;
+    }
+
+    /// Runs a replacement. What other programs change meanwhile, as Docker does while it starts
+    /// containers, counts as foreign changes to a known table. A failure changes nothing here.
+    void replaceTable(Replacement replacement) throws IOException {
+        NftMonitor during = NftMonitor.open();
+        try {
+            int before = nftables().generation();
+            replacement.run();
+            startAt(before + 1);
+            if (!knowsTable()) { // only now, because a large table's events overflow the monitor
+                monitor = during;
+                generation = before;
+                updated();
+            }
+        } finally {
+            if (monitor != during) {
+                during.close();
+            }
+        }
+    }
+
     /// Notes that the agent has just changed the table in one transaction.
     void updated() {
         read(1);

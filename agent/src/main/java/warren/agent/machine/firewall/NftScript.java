@@ -200,10 +200,17 @@ final class NftScript {
         List<String> all =
                 chains.computeIfAbsent(chain, _ -> new TableContent.Chain(hook, new ArrayList<>()))
                         .rules();
-        VARIABLE.matcher(rules)
-                .replaceAll(match -> Matcher.quoteReplacement(value(match.group(1))))
-                .lines()
-                .forEach(all::add);
+        String text =
+                rules.contains("$")
+                        ? VARIABLE.matcher(rules)
+                                .replaceAll(
+                                        match -> Matcher.quoteReplacement(value(match.group(1))))
+                        : rules;
+        if (text.contains("\n")) {
+            text.lines().forEach(all::add);
+        } else if (!text.isEmpty()) { // most rules, of which there may be 100,000
+            all.add(text);
+        }
     }
 
     private String value(String variable) {

@@ -67,8 +67,8 @@ final class NftTable implements AutoCloseable {
     /// The filters for which the table was last loaded.
     private HostFilters host = HostFilters.BOTH;
 
-    /// The chains on which `host` depends.
-    private Set<NftChanges.Place> hostChains = Set.of();
+    /// As of the last [#saveIfSettled].
+    private int polledGeneration;
 
     private boolean hasFlowtable;
 
@@ -99,7 +99,7 @@ final class NftTable implements AutoCloseable {
         boolean isOutdated =
                 missesLegacyFilters
                         || foreign.isStructural()
-                        || foreign.mayAffect(hostChains::contains);
+                        || foreign.mayAffect(host.chains()::contains);
         if (history.knowsTable() && !isOutdated && update(wanted)) {
             return foreign;
         }
@@ -125,10 +125,14 @@ final class NftTable implements AutoCloseable {
         if (current == null || !missing.isEmpty()) { // a module may have been installed since
             missing = NftFeature.findMissing(nft);
         }
+        history.replaceTable(() -> replace(wanted));
+        countingSince = history.generation();
+        save();
+    }
+
+    private void replace(NftRuleset wanted) throws IOException {
         List<String> links =
                 wanted.access().targets().stream().map(AccessFilters.Target::link).toList();
-        int before = nftables().generation(); // first, so that no new filter goes unnoticed
-        hostChains = HostFilters.chains(nftables());
         host = HostFilters.find(nftables());
         hasFlowtable = nftables().hasFlowtable();
         missesLegacyFilters = false;
@@ -136,10 +140,6 @@ final class NftTable implements AutoCloseable {
         nft.load(content.replacement());
         current = new Loaded(wanted, content);
         saved = null;
-        // After a concurrent transaction the content is unknown, and the next call loads again.
-        history.startAt(before + 1);
-        countingSince = before + 1;
-        save();
     }
 
     /// Returns false if the whole table has to be loaded.
@@ -168,6 +168,14 @@ final class NftTable implements AutoCloseable {
         current = new Loaded(wanted, content);
         saved = null;
         return true;
+    }
+
+    /// Like [#save], but waits while the table changes between the calls.
+    void saveIfSettled() {
+        if (polledGeneration == history.generation()) {
+            save();
+        }
+        polledGeneration = history.generation();
     }
 
     /// Saves the [LoadedRuleset] unless it is current. That reads the whole table, so an update
@@ -213,7 +221,7 @@ final class NftTable implements AutoCloseable {
     /// Whether legacy iptables has come into use since the table was loaded without its counters.
     /// If so, the next [#set] reloads the table.
     boolean pollLegacyFilters() {
-        missesLegacyFilters = !host.equals(HostFilters.BOTH) && HostFilters.hasLegacyTables();
+        missesLegacyFilters = !(host.input() && host.output()) && HostFilters.hasLegacyTables();
         return missesLegacyFilters;
     }
 

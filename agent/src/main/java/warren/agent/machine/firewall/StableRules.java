@@ -3,6 +3,7 @@ package warren.agent.machine.firewall;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.Nftables;
@@ -27,8 +28,7 @@ public record StableRules(List<Translation> translations) {
     /// replicas slow, so [#setReplicas] writes this chain over netlink.
     private static final String DESTINATIONS = "wr_destination";
 
-    private static final List<String> OTHER_CHAINS =
-            List.of("wr_source", "wr_refuse", "wr_untranslated", "wr_no_reset", "wr_invalid");
+    private static final Pattern CHAIN = Pattern.compile("chain (\\w+)");
 
     /// The translation comes after iptables, where a service mesh may redirect connections to its
     /// own proxy.
@@ -119,7 +119,10 @@ public record StableRules(List<Translation> translations) {
                                         .collect(Collectors.joining(", ")))
                         .replace("$range", RANGE.toString());
         return table
-                + OTHER_CHAINS.stream()
+                + CHAIN.matcher(SCRIPT)
+                        .results()
+                        .map(it -> it.group(1))
+                        .filter(it -> !it.equals(DESTINATIONS))
                         .map(it -> "flush chain inet " + TABLE + " " + it + "\n")
                         .collect(Collectors.joining())
                 + table;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,10 +30,31 @@ record TableContent(
             return "{ " + type + ";" + content + " }";
         }
 
-        Elements without(Collection<String> others) {
-            SequencedSet<String> rest = new LinkedHashSet<>(all);
-            rest.removeIf(others::contains);
-            return new Elements(type, rest);
+        /// A set that loses an element is flushed and filled again, because for `add element` and
+        /// `delete element` nft first reads the sets of all other tables, which may hold large
+        /// blocklists.
+        ///
+        /// @param loaded null if the set is new
+        /// @param referenced the sets that the script's rules use. Older versions of nft know only
+        ///     the sets that a script declares
+        String changesFrom(@Nullable Elements loaded, String name, Set<String> referenced) {
+            if (loaded == null) {
+                return add(name);
+            }
+            if (!all.containsAll(loaded.all)) {
+                return command("flush set", name) + add(name);
+            }
+            if (all.size() == loaded.all.size() && !referenced.contains(name)) {
+                return "";
+            }
+            SequencedSet<String> added = new LinkedHashSet<>(all);
+            added.removeIf(loaded.all::contains);
+            return new Elements(type, added).add(name);
+        }
+
+        /// After `flush set`, nft 0.9.8 crashes on a new set inside a table's braces.
+        private String add(String name) {
+            return command("add set", name + " " + declaration());
         }
     }
 
@@ -69,46 +89,29 @@ record TableContent(
 
     /// The script that turns the `loaded` table into this one, in one transaction. It is empty if
     /// they are equal, and null if their base chains differ.
-    ///
-    /// A set that loses an element is flushed and filled again, because for `add element` and
-    /// `delete element` nft first reads the sets of all other tables, which may hold large
-    /// blocklists.
     @Nullable String changesFrom(TableContent loaded) {
         if (!hooks().equals(loaded.hooks())) {
             return null;
         }
-        StringBuilder script = new StringBuilder();
-        var added =
+        var written =
                 new TableContent(
                         new LinkedHashMap<>(counters),
                         new LinkedHashMap<>(),
                         new LinkedHashMap<>(chains));
-        added.counters.keySet().removeIf(loaded.counters::containsKey);
+        written.counters.keySet().removeIf(loaded.counters::containsKey);
+        StringBuilder script = new StringBuilder();
         loaded.chains.forEach(
                 (name, before) -> {
-                    if (!added.chains.remove(name, before)) {
+                    if (!written.chains.remove(name, before)) {
                         script.append(command("flush chain", name));
                     }
                 });
-        // Older versions of nft know only the sets that the script declares.
-        Set<String> referenced = added.referencedSets();
+        Set<String> referenced = written.referencedSets();
         sets.forEach(
-                (name, set) -> {
-                    Elements before = loaded.sets.get(name);
-                    Elements declared = set;
-                    if (before != null && set.all.containsAll(before.all)) {
-                        declared = set.without(before.all);
-                    } else if (before != null) {
-                        script.append(command("flush set", name));
-                    }
-                    if (before == null || !declared.all.isEmpty() || referenced.contains(name)) {
-                        // After `flush set`, nft 0.9.8 crashes on a new set inside a table's
-                        // braces.
-                        script.append(command("add set", name + " " + declared.declaration()));
-                    }
-                });
-        if (!added.counters.isEmpty() || !added.chains.isEmpty()) {
-            script.append(added.text());
+                (name, set) ->
+                        script.append(set.changesFrom(loaded.sets.get(name), name, referenced)));
+        if (!written.counters.isEmpty() || !written.chains.isEmpty()) {
+            script.append(written.text());
         }
         return script
                 + deletions("chain", loaded.chains, chains)

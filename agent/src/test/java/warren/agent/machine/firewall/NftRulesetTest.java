@@ -86,6 +86,19 @@ class NftRulesetTest {
         assertEquals("", content(Rulesets.FULL).changesFrom(content(Rulesets.FULL)));
     }
 
+    @Test
+    void theFirstClientOfAWidelyListedNameChangesNoChain() {
+        String script =
+                content(listedByAll(List.of(IpAddress.parse("10.100.9.9"))))
+                        .changesFrom(content(listedByAll(List.of())));
+        assertFalse(script.contains("chain"), script);
+        assertTrue(script.contains("10.100.9.9"), script);
+    }
+
+    private static NftRuleset listedByAll(List<IpAddress> clients) {
+        return Rulesets.withServers(20, 1, new Clients("prometheus", clients), List.of());
+    }
+
     private static TableContent content(NftRuleset rules) {
         return rules.content(Set.of(), HostFilters.BOTH, Map.of());
     }

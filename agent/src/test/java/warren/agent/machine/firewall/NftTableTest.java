@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -289,6 +290,41 @@ class NftTableTest {
                     table.set(Rulesets.FULL);
                     assertTrue(nft("list ruleset").contains("wr_late_input"));
                 });
+    }
+
+    @Test
+    void aRuleThatAnotherProgramAddsDuringALoadCausesNoFurtherLoad() throws IOException {
+        inNamespace(
+                table -> {
+                    nft("add table ip raw");
+                    nft("add chain ip raw DOCKER");
+                    loadAlongside("add rule ip raw DOCKER accept", table);
+                    String listed = nft("-a list table inet warren");
+                    table.set(Rulesets.FULL);
+                    assertEquals(listed, nft("-a list table inet warren"));
+                    assertTrue(table.isIntact());
+                });
+    }
+
+    @Test
+    void damageDuringALoadIsRepaired() throws IOException {
+        inNamespace(
+                table -> {
+                    loadAlongside("add element inet warren wr_inside { intruder }", table);
+                    assertFalse(table.isIntact());
+                    table.set(Rulesets.FULL);
+                    assertFalse(nft("list ruleset").contains("intruder"));
+                });
+    }
+
+    /// Runs another program's command right after the transaction that loads the table.
+    private void loadAlongside(String command, NftTable table) throws IOException {
+        Files.writeString(
+                directory.resolve("nft"),
+                "[ \"$1\" != -f ] || nft '" + command + "'\n",
+                StandardOpenOption.APPEND);
+        table.set(Rulesets.FULL);
+        reject("nothing at all");
     }
 
     @Test

@@ -45,7 +45,10 @@ class NftVersionsTest {
                         }
                         nft.load(
                                 Rulesets.withTunnel("wg0")
-                                        .content(Set.of(), new HostFilters(false, false), Map.of())
+                                        .content(
+                                                Set.of(),
+                                                new HostFilters(false, false, Set.of()),
+                                                Map.of())
                                         .replacement());
                         for (Set<NftFeature> missing : Rulesets.subsets(NftFeature.values())) {
                             assertDoesNotThrow(

@@ -203,24 +203,30 @@ public final class Rulesets {
 
     /// [#FULL] with replicas that admit each other at many ports.
     static NftRuleset withReplicas(int count, int ports) {
-        List<IpAddress> addresses =
-                IntStream.range(0, count).mapToObj(it -> IpAddress.v4(0x0a640500 + it)).toList();
-        var replicas = new Clients("app", addresses);
+        return withServers(count, ports, new Clients("app", servers(count)), servers(count));
+    }
+
+    private static List<IpAddress> servers(int count) {
+        return IntStream.range(0, count).mapToObj(it -> IpAddress.v4(0x0a640500 + it)).toList();
+    }
+
+    /// @param local the clients that are on this node
+    static NftRuleset withServers(int count, int ports, Clients clients, List<IpAddress> local) {
         List<AccessFilters.Permit> permits =
                 IntStream.range(8000, 8000 + ports)
                         .mapToObj(
                                 it ->
                                         new AccessFilters.Permit(
-                                                replicas, List.of("tcp", "udp"), it, it))
+                                                clients, List.of("tcp", "udp"), it, it))
                         .toList();
         return fullWith(
                 FULL.tunnel(),
                 FULL.containers(),
                 new AccessFilters(
-                        addresses.stream()
+                        servers(count).stream()
                                 .map(it -> new AccessFilters.Target("wr" + it.low(), it, permits))
                                 .toList(),
-                        addresses,
+                        local,
                         List.of(),
                         List.of()));
     }

@@ -86,7 +86,7 @@ class ShortcutRulesTest {
     void shortcutsChangeNoVerdictAndNoCounter(String name, boolean input, boolean output, int count)
             throws IOException {
         tunnel = name;
-        String text = ruleset(new HostFilters(input, output));
+        String text = ruleset(new HostFilters(input, output, Set.of()));
         String shortcut = ShortcutRules.ACCEPT;
         List<String> plain = listAfterTraffic(text.replaceAll(".*" + shortcut + "\n", ""));
         List<String> fast = listAfterTraffic(text.replace(shortcut, "counter " + shortcut));
@@ -132,7 +132,7 @@ class ShortcutRulesTest {
     void aHostWithoutFiltersRefusesTheSamePackets() throws IOException {
         assertEquals(
                 refusals(HostFilters.BOTH),
-                refusals(new HostFilters(false, false)),
+                refusals(new HostFilters(false, false, Set.of())),
                 "seed " + SEED);
     }
 
