@@ -3,6 +3,7 @@ package warren.agent;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import warren.net.limit.TokenBucket;
 
 /// Returns unused heap to the system. The serial collector grows the old generation up to the heap
 /// limit before it collects it, so a burst of work would otherwise multiply the agent's size.
@@ -15,14 +16,24 @@ final class HeapTrimmer {
     private final Runnable collect;
     private long trimmedSize;
 
+    /// A busy agent regrows its heap at once, and each collection takes some 50 ms. The clock
+    /// counts
+    /// the calls of [#trim].
+    private final TokenBucket collections = new TokenBucket(4, 10);
+
+    private long calls;
+
     HeapTrimmer(LongSupplier heapSize, Runnable collect) {
         this.heapSize = heapSize;
         this.collect = collect;
     }
 
     /// Collects once the heap has grown by an eighth, so the cost is proportional to the garbage.
+    /// After a few such collections, waits half a minute unless the heap grows by half.
     void trim() {
-        if (heapSize.getAsLong() > trimmedSize + trimmedSize / 8) {
+        long growth = heapSize.getAsLong() - trimmedSize;
+        calls++;
+        if (growth > trimmedSize / 2 || (growth > trimmedSize / 8 && collections.take(calls))) {
             collect.run();
             trimmedSize = heapSize.getAsLong();
         }

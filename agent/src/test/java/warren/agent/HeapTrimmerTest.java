@@ -21,4 +21,20 @@ class HeapTrimmerTest {
         }
         assertEquals(List.of(100L, 110L, 112L, 100L), after);
     }
+
+    @Test
+    void aBusyAgentIsTrimmedRarelyUnlessItsHeapGrowsFast() {
+        AtomicLong size = new AtomicLong(100);
+        HeapTrimmer trimmer = new HeapTrimmer(size::get, () -> size.set(100));
+        int trims = 0;
+        for (int i = 0; i < 100; i++) {
+            size.set(120);
+            trimmer.trim();
+            trims += size.get() == 100 ? 1 : 0;
+        }
+        assertEquals(1 + 4 + 9, trims, "the first, a burst, and then one in ten");
+        size.set(151);
+        trimmer.trim();
+        assertEquals(100, size.get());
+    }
 }

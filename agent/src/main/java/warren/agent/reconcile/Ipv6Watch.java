@@ -29,6 +29,11 @@ public final class Ipv6Watch {
     /// By the container's name.
     private Map<String, Inspection> last = Map.of();
 
+    // The input and the result of the last [#poll], and until when that result holds.
+    private List<Container> polled = List.of();
+    private Set<IpAddress> lacking = Set.of();
+    private long dueNanos;
+
     public Ipv6Watch(Attacher attacher, ClusterId cluster) {
         this.attacher = attacher;
         this.cluster = cluster;
@@ -36,6 +41,9 @@ public final class Ipv6Watch {
 
     /// Inspects the containers that are due, and returns the IPv4 addresses of all that lack IPv6.
     Set<IpAddress> poll(List<Container> containers, long nowNanos) {
+        if (containers.equals(polled) && dueNanos - nowNanos > 0) {
+            return lacking;
+        }
         Map<String, Inspection> next = new HashMap<>();
         for (Container container : containers) {
             Inspection known = last.get(container.name());
@@ -50,10 +58,19 @@ public final class Ipv6Watch {
             }
         }
         last = next;
-        return next.values().stream()
-                .filter(Inspection::lacksIpv6)
-                .map(Inspection::address)
-                .collect(Collectors.toSet());
+        polled = containers;
+        dueNanos =
+                nowNanos
+                        + next.values().stream()
+                                .mapToLong(it -> it.dueNanos - nowNanos)
+                                .min()
+                                .orElse(0);
+        lacking =
+                next.values().stream()
+                        .filter(Inspection::lacksIpv6)
+                        .map(Inspection::address)
+                        .collect(Collectors.toSet());
+        return lacking;
     }
 
     private Inspection inspect(Container container, int number, long nowNanos) {

@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +39,8 @@ import warren.paths.SelectedPath;
 public final class KernelStep {
     private static final Logger LOG = System.getLogger(KernelStep.class.getName());
 
-    /// A little less than the period of full passes, so that each periodic pass reads all links.
-    private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(25);
-
     /// @param snapshot the state before the changes of [#apply]
-    /// @param quiet tests a link's index for whether the last pass's findings about the link still
-    /// hold, because it has had no event
+    /// @param quiet see [ContainerEvents.Unchanged#bothEnds]
     record Links(Snapshot snapshot, IntPredicate quiet) {}
 
     private final Kernel kernel;
@@ -60,7 +55,7 @@ public final class KernelStep {
     private @Nullable DesiredState desired;
 
     private @Nullable Link bridge;
-    private long rereadNanos;
+
     private final Set<Integer> isolatedPorts = new HashSet<>();
 
     KernelStep(Kernel kernel, VxlanStep vxlan, FailClosedStep failClosed) {
@@ -90,6 +85,11 @@ public final class KernelStep {
                 : concern;
     }
 
+    /// See [ContainerEvents#auditNanos].
+    long auditNanos() {
+        return containerEvents.auditNanos();
+    }
+
     /// Whether the map differs from the applied one in more than its containers.
     boolean isOutdated(NetworkMap map) {
         return network == null
@@ -99,10 +99,11 @@ public final class KernelStep {
                 || !network.peers().equals(peers(map));
     }
 
+    /// @param snapshot the kernel's current state
     /// @param tunnel the index of the tunnel's interface
-    Links apply(NetworkMap map, int tunnel, long nowNanos, List<Diagnosis> found)
+    Links apply(NetworkMap map, Snapshot snapshot, int tunnel, long nowNanos, List<Diagnosis> found)
             throws IOException {
-        Snapshot snapshot = kernel.snapshot();
+
         Link link = snapshot.link(tunnel);
         if (link == null) {
             throw new IOException("the tunnel's interface has just gone");
@@ -111,18 +112,15 @@ public final class KernelStep {
         bridge = map.local().containers().isEmpty() ? null : DockerBridge.find(snapshot);
         isolatedPorts.retainAll(
                 snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
-        IntPredicate unchanged = containerEvents.reset(snapshot);
+        ContainerEvents.Unchanged unchanged = containerEvents.reset(snapshot, nowNanos);
         snapshot.links().forEach(each -> isolate(each, found));
-        boolean rereads = desired == null || nowNanos - rereadNanos >= REREAD_NANOS;
-        rereadNanos = rereads ? nowNanos : rereadNanos;
-        IntPredicate quiet = rereads ? _ -> false : unchanged;
-        failClosed.apply(map, snapshot, link, quiet);
+        failClosed.apply(map, snapshot, link, unchanged.hostEnd());
         NodeNetwork current = network(map, link, snapshot);
         DesiredState next = desired;
         if (next == null || !current.equals(network)) {
             next = current.desiredState();
         }
-        List<Change> changes = comparison.changes(next, snapshot, unchanged, kernel);
+        List<Change> changes = comparison.changes(next, snapshot, unchanged.hostEnd(), kernel);
         boolean disturbed = !changes.isEmpty() && next.equals(desired);
         network = current;
         desired = next;
@@ -143,7 +141,7 @@ public final class KernelStep {
                     changes.size(),
                     changes.getFirst());
         }
-        return new Links(snapshot, quiet);
+        return new Links(snapshot, unchanged.bothEnds());
     }
 
     /// Configures the host's end of one new container, and reads nothing else.

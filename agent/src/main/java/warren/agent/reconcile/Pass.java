@@ -157,7 +157,13 @@ public final class Pass {
             if (failClosed.isStarting(tunnel.snapshot)) {
                 fastPath.withdrawInherited(); // the filters would drop what 0.3.0's programs send
             }
-            KernelStep.Links links = routes.apply(applied, tunnel.index, host.nanoTime(), found);
+            KernelStep.Links links =
+                    routes.apply(
+                            applied,
+                            kernel.refresh(tunnel.snapshot),
+                            tunnel.index,
+                            host.nanoTime(),
+                            found);
             fastPath.apply(
                     applied, links.snapshot(), links.quiet(), tunnel.index, failClosed.attached());
             peers.paths().routed(applied);
@@ -291,6 +297,11 @@ public final class Pass {
                 || failClosed.isWaiting()
                 || fastPath.isWaiting()
                 || gateway.isWaiting();
+    }
+
+    /// See [ContainerEvents#auditNanos].
+    long auditNanos() {
+        return routes.auditNanos();
     }
 
     /// See [warren.agent.machine.container.Containers#hostAddressDue].

@@ -9,7 +9,7 @@ import warren.agent.machine.host.Deadlines;
 final class PassSchedule {
     /// How late a change is repaired whose event was lost, or never sent, as for a setting in
     /// `/proc/sys`. A full pass over 49 peers costs some 10 ms: most of what an idle agent does.
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
+    static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /// The period of observations, and of full passes while something is pending.
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -30,6 +30,10 @@ final class PassSchedule {
     /// A full pass reads every container's link, and each attachment causes kernel events. With
     /// this further gap per container, such passes take a constant share of the loop's time.
     private static final long GAP_PER_CONTAINER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /// An engine configures a container's link in several steps. A pass among them would slow the
+    /// engine down, and another would have to follow.
+    private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private long lastPassNanos;
     private long lastFullNanos;
@@ -92,10 +96,14 @@ final class PassSchedule {
     }
 
     /// @param routine whether the event is only about a container's link
-    void kernelChanged(boolean routine, int containers) {
+    void kernelChanged(boolean routine, int containers, long nowNanos) {
         hostChanged |= !routine;
-        long gap = GAP_NANOS + (routine ? containers * GAP_PER_CONTAINER_NANOS : 0);
-        fullPassBy(lastFullNanos + gap);
+        long dueNanos = lastFullNanos + GAP_NANOS;
+        if (routine) {
+            dueNanos += containers * GAP_PER_CONTAINER_NANOS;
+            dueNanos = nowNanos + Math.max(dueNanos - nowNanos, SETTLE_NANOS);
+        }
+        fullPassBy(dueNanos);
     }
 
     void fullPassBy(long dueNanos) {

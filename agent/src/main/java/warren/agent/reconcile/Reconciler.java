@@ -114,9 +114,7 @@ public final class Reconciler implements ReconcileLoop {
                 () -> {
                     Concern concern = pass.kernelChanged(event);
                     if (concern != Concern.NOTHING) {
-                        schedule.kernelChanged(
-                                concern == Concern.ROUTINE, map.get().local().containers().size());
-                        reschedule();
+                        scheduleFullPass(concern == Concern.ROUTINE);
                     }
                 });
     }
@@ -236,7 +234,12 @@ public final class Reconciler implements ReconcileLoop {
             fullPass(); // repairs or reports it
         }
         grants.poll(host.nanoTime());
-        schedule.kernelChanged(true, map.get().local().containers().size());
+        scheduleFullPass(true);
+    }
+
+    /// See [PassSchedule#kernelChanged].
+    private void scheduleFullPass(boolean routine) {
+        schedule.kernelChanged(routine, map.get().local().containers().size(), host.nanoTime());
         reschedule();
     }
 
@@ -292,6 +295,7 @@ public final class Reconciler implements ReconcileLoop {
         schedule.fullPassEnded(found.isEmpty(), pass.isWaiting(), host.nanoTime());
         if (found.isEmpty()) {
             pass.hostAddressDue().ifPresent(schedule::fullPassBy);
+            schedule.fullPassBy(pass.auditNanos());
             requestFollowUp();
         }
         reschedule();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import warren.agent.machine.kernel.Kernel;
 import warren.agent.machine.kernel.Snapshot;
 import warren.agent.reconcile.ContainerEvents.Concern;
 import warren.linux.route.Link;
@@ -19,7 +23,24 @@ import warren.net.IpPrefix;
 class ContainerEventsTest {
     private static final Link UPLINK = link(2, "eth0", null, true);
     private static final Link BRIDGE = link(3, "docker0", "bridge", false);
-    private static final Link OWN = link(4, "wr0123456789", "veth", true);
+    private static final List<Link> CONTAINERS =
+            IntStream.range(100, 150)
+                    .mapToObj(
+                            it ->
+                                    new Link(
+                                            it,
+                                            "wr" + it,
+                                            "veth",
+                                            1500,
+                                            true,
+                                            true,
+                                            null,
+                                            Kernel.ALIAS,
+                                            0,
+                                            0,
+                                            -1))
+                    .toList();
+    private static final Link OWN = CONTAINERS.getLast();
     private static final Link FOREIGN = link(5, "veth1a2b3c", "veth", true);
 
     private final ContainerEvents events = new ContainerEvents();
@@ -30,9 +51,32 @@ class ContainerEventsTest {
 
     @CanIgnoreReturnValue
     private IntPredicate reset() {
+        return resetAt(0).hostEnd();
+    }
+
+    @CanIgnoreReturnValue
+    private ContainerEvents.Unchanged resetAt(int seconds) {
+        List<Link> links = Stream.concat(Stream.of(UPLINK, BRIDGE), CONTAINERS.stream()).toList();
         return events.reset(
-                new Snapshot(
-                        List.of(UPLINK, BRIDGE, OWN), List.of(), List.of(), List.of(), List.of()));
+                new Snapshot(links, List.of(), List.of(), List.of(), List.of()),
+                SECONDS.toNanos(seconds));
+    }
+
+    private static List<Link> changed(IntPredicate unchanged) {
+        return CONTAINERS.stream().filter(it -> !unchanged.test(it.index())).toList();
+    }
+
+    @Test
+    void auditsReadEveryLinkInTurnHoweverManyPassesRunBetweenThem() {
+        resetAt(0);
+        for (int audit = 0; audit < 10; audit++) {
+            assertEquals(List.of(), changed(resetAt(30 * audit + 24).bothEnds()));
+            assertEquals(SECONDS.toNanos(30 * audit + 30), events.auditNanos());
+            ContainerEvents.Unchanged unchanged = resetAt(30 * audit + 30);
+            assertEquals(CONTAINERS, changed(unchanged.bothEnds()));
+            assertEquals(
+                    CONTAINERS.subList(5 * audit, 5 * audit + 5), changed(unchanged.hostEnd()));
+        }
     }
 
     private static NetworkEvent route(String destination, Link link) {
@@ -65,7 +109,7 @@ class ContainerEventsTest {
         assertEquals(Concern.ROUTINE, events.accept(new NetworkEvent.SettingsChanged(OWN.index())));
         IntPredicate unchanged = reset();
         assertFalse(unchanged.test(OWN.index()));
-        assertTrue(unchanged.test(UPLINK.index()));
+        assertTrue(unchanged.test(CONTAINERS.getFirst().index()));
 
         for (NetworkEvent event :
                 List.of(
@@ -75,7 +119,10 @@ class ContainerEventsTest {
                         new NetworkEvent.LinkChanged(link(2, "eth0", null, false)),
                         NetworkEvent.Resync.OVERFLOW)) {
             assertEquals(Concern.HOST, events.accept(event), event.toString());
-            assertFalse(reset().test(OWN.index()), event.toString());
+            assertEquals(
+                    event instanceof NetworkEvent.Resync,
+                    !reset().test(OWN.index()),
+                    event.toString());
         }
     }
 }

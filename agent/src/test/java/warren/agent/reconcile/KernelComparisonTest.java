@@ -44,24 +44,22 @@ class KernelComparisonTest {
         desired = new DesiredState(List.of(), settings, List.of(), List.of(), List.of());
         pass().forEach(kernel::apply);
         assertEquals(List.of(), pass());
-        unchanged = _ -> true;
+        int tunnel = kernel.link("wg0").index();
+        unchanged = it -> it != tunnel;
     }
 
     @Test
-    void idlePassesReadNoContainerSysctlUntilTheTenth() throws IOException {
+    void anIdlePassReadsNoContainerSysctl() throws IOException {
         disable("wr7");
-        for (int i = 0; i < 9; i++) {
-            assertEquals(List.of(), pass());
-            assertEquals(1, reads);
-        }
-        assertEquals(List.of(enable("wr7")), pass());
+        assertEquals(List.of(), pass());
+        assertEquals(1, reads);
     }
 
     @Test
     void anEventMakesTheNextPassReadItsLink() throws IOException {
         disable("wr7");
         int index = kernel.link("wr7").index();
-        unchanged = it -> it != index;
+        unchanged = unchanged.and(it -> it != index);
         assertEquals(List.of(enable("wr7")), pass());
     }
 

@@ -376,7 +376,9 @@ final class WiredNode implements AutoCloseable {
                     if (vxlan.prepare(before, 0, found)) {
                         firewall.load(map.get(), admissions(), vxlan.near(), failClosed.marks());
                     }
-                    KernelStep.Links links = routes.apply(map.get(), tun.index(), nowNanos, found);
+                    KernelStep.Links links =
+                            routes.apply(
+                                    map.get(), kernel.snapshot(), tun.index(), nowNanos, found);
                     fastPath.apply(
                             map.get(),
                             links.snapshot(),

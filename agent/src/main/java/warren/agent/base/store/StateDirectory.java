@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -56,6 +57,9 @@ public final class StateDirectory {
 
     /// Whether the last write failed. Guarded by `this`.
     private boolean failing;
+
+    /// Finding it reads the list of mounts, which grows with the containers. Guarded by `this`.
+    private @Nullable FileStore disk;
 
     private StateDirectory(Path directory) {
         this.directory = directory;
@@ -269,8 +273,13 @@ public final class StateDirectory {
     }
 
     private boolean looksWritable() throws IOException {
-        return Files.isWritable(directory)
-                && Files.getFileStore(directory).getUnallocatedSpace() >= MIN_FREE_BYTES;
+        if (!Files.isWritable(directory)) {
+            return false;
+        }
+        if (disk == null) {
+            disk = Files.getFileStore(directory);
+        }
+        return disk.getUnallocatedSpace() >= MIN_FREE_BYTES;
     }
 
     private static String reason(IOException e) {

@@ -258,10 +258,14 @@ public record VethAttacher(Rtnetlink host) implements Attacher {
 
     @Override
     public boolean lacksIpv6(Container container, IpAddress ipv6) {
-        try (NetworkNamespace namespace = container.openNamespace();
-                Rtnetlink inside = Rtnetlink.open(namespace)) {
+        try {
+            Link end = host.link(container.hostInterface());
             List<IpAddress> addresses =
-                    inside.addresses().stream().map(AssignedAddress::address).toList();
+                    end == null
+                            ? List.of()
+                            : host.addressesBehind(end).stream()
+                                    .map(AssignedAddress::address)
+                                    .toList();
             return addresses.contains(container.address()) && !addresses.contains(ipv6);
         } catch (IOException e) { // it is starting or stopping
             LOG.log(Level.DEBUG, "container not inspected reason={0}", e.getMessage());

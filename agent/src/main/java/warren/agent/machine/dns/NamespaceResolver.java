@@ -15,6 +15,7 @@ import warren.agent.machine.firewall.ContainerDnsRules;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.netfilter.Nftables;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
 import warren.linux.route.Rtnetlink;
@@ -36,6 +37,12 @@ final class NamespaceResolver implements Closeable {
     private @Nullable ContainerDnsRules installed;
     private long verifiedNanos;
 
+    /// Stays open, because entering the namespace would be most of the cost of an idle container.
+    private final Nftables nftables;
+
+    /// The generation of the namespace's nftables before the rules were last verified.
+    private int verifiedGeneration;
+
     /// Opens the sockets. Queries reach them after [#update].
     NamespaceResolver(
             DnsListener.Shared shared, Upstream host, NamespaceId id, List<Container> attachments)
@@ -50,8 +57,15 @@ final class NamespaceResolver implements Closeable {
             this.docker = isDocker ? new DockerUpstream(shared.poller(), () -> sockets) : null;
             Upstream upstream = docker == null ? host : docker;
             InetSocketAddress local = port(ContainerDnsRules.PORT);
-            this.listener =
-                    namespace.run(() -> DnsListener.open(shared, local, _ -> addresses, upstream));
+            this.nftables = namespace.run(Nftables::open);
+            try {
+                this.listener =
+                        namespace.run(
+                                () -> DnsListener.open(shared, local, _ -> addresses, upstream));
+            } catch (IOException e) {
+                nftables.close();
+                throw e;
+            }
         }
     }
 
@@ -93,9 +107,13 @@ final class NamespaceResolver implements Closeable {
         sockets = forwardingSockets(attachments, sockets.id());
         ContainerDnsRules wanted = docker == null ? hostRules.keeping(installed) : dockerRules;
         if (!wanted.equals(installed) || nowNanos - verifiedNanos >= VERIFY_NANOS) {
-            try (NetworkNamespace namespace = sockets.openNamespace()) {
-                wanted.install(namespace);
+            int generation = nftables.generation();
+            if (!wanted.equals(installed) || generation != verifiedGeneration) {
+                try (NetworkNamespace namespace = sockets.openNamespace()) {
+                    wanted.install(namespace, nftables);
+                }
             }
+            verifiedGeneration = generation;
             installed = wanted;
             verifiedNanos = nowNanos;
         }
@@ -141,6 +159,7 @@ final class NamespaceResolver implements Closeable {
     @Override
     public void close() {
         listener.close();
+        nftables.close();
         if (docker != null) {
             docker.close();
         }

@@ -134,14 +134,13 @@ public record ContainerDnsRules(
     }
 
     /// Loads the table unless it is there already, which keeps an agent restart fast.
-    public void install(NetworkNamespace namespace) throws IOException {
-        List<NftChain> present;
-        boolean hasRules;
-        try (Nftables nftables = namespace.run(Nftables::open)) {
-            present = nftables.chains().stream().filter(it -> it.table().equals(TABLE)).toList();
-            hasRules = nftables.hasRules(TABLE);
-        }
-        if (hasRules && present.stream().map(NftChain::name).anyMatch(versionChain()::equals)) {
+    ///
+    /// @param nftables of that namespace
+    public void install(NetworkNamespace namespace, Nftables nftables) throws IOException {
+        List<NftChain> present =
+                nftables.chains().stream().filter(it -> it.table().equals(TABLE)).toList();
+        if (nftables.hasRules(TABLE)
+                && present.stream().map(NftChain::name).anyMatch(versionChain()::equals)) {
             return;
         }
         // A deletion waits for an RCU grace period, which a starting container should not.

@@ -18,6 +18,12 @@ public interface Kernel extends AutoCloseable {
     /// The current state, with only the main routing table and no rules.
     Snapshot snapshot() throws IOException;
 
+    /// Like [#snapshot], but returns `earlier` if the links, addresses and routes are known to be
+    /// unchanged. Use it only within one pass, so that nothing depends on an event for long.
+    default Snapshot refresh(Snapshot earlier) throws IOException {
+        return snapshot();
+    }
+
     /// Like [#snapshot], with the rules and all routing tables, including the local one.
     Snapshot everything() throws IOException;
 

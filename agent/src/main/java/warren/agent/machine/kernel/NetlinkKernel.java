@@ -2,10 +2,12 @@
 package warren.agent.machine.kernel;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
 import warren.linux.netlink.NetlinkException;
@@ -14,6 +16,8 @@ import warren.linux.route.FdbEntry;
 import warren.linux.route.Link;
 import warren.linux.route.MacAddress;
 import warren.linux.route.Neighbour;
+import warren.linux.route.NetworkMonitor;
+import warren.linux.route.NetworkMonitor.Topic;
 import warren.linux.route.Route;
 import warren.linux.route.RouteFilter;
 import warren.linux.route.Rtnetlink;
@@ -25,15 +29,46 @@ import warren.linux.sysctl.Sysctl;
 import warren.net.IpAddress;
 
 /// The real network stack, of the namespace that the agent runs in.
-public record NetlinkKernel(Rtnetlink rtnetlink) implements Kernel {
+public final class NetlinkKernel implements Kernel {
+    private static final Set<Topic> SNAPSHOT_TOPICS =
+            Set.of(Topic.LINKS, Topic.ADDRESSES, Topic.ROUTES);
+
+    private final Rtnetlink rtnetlink;
+
+    /// Only tells whether anything has changed, so its buffer is as small as the kernel allows.
+    private final NetworkMonitor changes;
+
+    /// The last snapshot, after whose start `changes` has all events.
+    private WeakReference<@Nullable Snapshot> last = new WeakReference<>(null);
+
+    private NetlinkKernel(Rtnetlink rtnetlink, NetworkMonitor changes) {
+        this.rtnetlink = rtnetlink;
+        this.changes = changes;
+    }
 
     public static NetlinkKernel open() throws IOException {
-        return new NetlinkKernel(Rtnetlink.open());
+        Rtnetlink rtnetlink = Rtnetlink.open();
+        try {
+            return new NetlinkKernel(rtnetlink, NetworkMonitor.open(SNAPSHOT_TOPICS, 0));
+        } catch (IOException e) {
+            rtnetlink.close();
+            throw e;
+        }
     }
 
     @Override
-    public Snapshot snapshot() throws IOException {
-        return snapshot(RtnetlinkConstants.RT_TABLE_MAIN, List.of());
+    public synchronized Snapshot snapshot() throws IOException {
+        last.clear();
+        boolean _ = changes.hasChanged();
+        Snapshot snapshot = snapshot(RtnetlinkConstants.RT_TABLE_MAIN, List.of());
+        last = new WeakReference<>(snapshot);
+        return snapshot;
+    }
+
+    /// The VXLAN peers are read again, because the monitor ignores the many events of neighbours.
+    @Override
+    public synchronized Snapshot refresh(Snapshot earlier) throws IOException {
+        return !last.refersTo(earlier) || changes.hasChanged() ? snapshot() : withPeers(earlier);
     }
 
     @Override
@@ -73,11 +108,19 @@ public record NetlinkKernel(Rtnetlink rtnetlink) implements Kernel {
             routes.addAll(rtnetlink.routes(RouteFilter.all(family).inTable(table)));
         }
         List<Link> links = rtnetlink.links();
-        Snapshot without = new Snapshot(links, rtnetlink.addresses(), routes, rules, List.of());
-        Link vxlan = VxlanInterface.find(without);
+        return withPeers(new Snapshot(links, rtnetlink.addresses(), routes, rules, List.of()));
+    }
+
+    private Snapshot withPeers(Snapshot rest) throws IOException {
+        Link vxlan = VxlanInterface.find(rest);
         return vxlan == null
-                ? without
-                : new Snapshot(links, without.addresses(), routes, rules, peers(vxlan.index()));
+                ? rest
+                : new Snapshot(
+                        rest.links(),
+                        rest.addresses(),
+                        rest.routes(),
+                        rest.rules(),
+                        peers(vxlan.index()));
     }
 
     private List<VxlanPeer> peers(int vxlan) throws IOException {
@@ -174,6 +217,7 @@ public record NetlinkKernel(Rtnetlink rtnetlink) implements Kernel {
 
     @Override
     public void close() {
+        changes.close();
         rtnetlink.close();
     }
 }

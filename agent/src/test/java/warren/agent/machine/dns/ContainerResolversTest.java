@@ -39,6 +39,7 @@ import warren.agent.machine.host.MemoryDns;
 import warren.agent.naming.names.Dns;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
+import warren.linux.netfilter.Nftables;
 import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 
@@ -272,7 +273,9 @@ class ContainerResolversTest {
 
     @Test
     void replacesTheRulesOfAnotherVersion() throws IOException {
-        ContainerDnsRules.forHostServers(List.of()).install(namespace);
+        try (Nftables nftables = namespace.run(Nftables::open)) {
+            ContainerDnsRules.forHostServers(List.of()).install(namespace, nftables);
+        }
         startAgent();
         assertFalse(sh("nft list table inet warren_dns").contains("169.254.1.1"));
     }
