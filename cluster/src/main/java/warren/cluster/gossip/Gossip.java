@@ -16,6 +16,7 @@ import warren.cluster.join.JoinAction;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterId;
+import warren.cluster.node.ClusterNames;
 import warren.cluster.node.DroppedMember;
 import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
@@ -310,9 +311,7 @@ public final class Gossip {
         return parts.names.publish(own, nowNanos);
     }
 
-    /// The container names of each other node. The caller must check that the node owns the
-    /// addresses.
-    public Map<NodeId, List<NamedAddress>> names() {
+    public ClusterNames names() {
         return parts.names.all();
     }
 

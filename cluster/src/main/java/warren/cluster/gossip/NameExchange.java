@@ -3,13 +3,15 @@ package warren.cluster.gossip;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.GossipDatagram.PageId;
 import warren.cluster.gossip.GossipUpdate.PageNumber;
 import warren.cluster.node.BoundedMap;
+import warren.cluster.node.ClusterNames;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
@@ -44,6 +46,11 @@ final class NameExchange {
     /// When we asked for a page that a rumour offered.
     private final Map<PageId, Long> pending = BoundedMap.byAge(GossipLayout.MAX_PENDING_PAGES);
 
+    private final DecodedNames decoded = new DecodedNames();
+
+    /// The nodes whose last further page found no room.
+    private final Set<NodeId> partial = new HashSet<>();
+
     /// An upper bound on the number of stored pages.
     private int pages;
 
@@ -72,16 +79,9 @@ final class NameExchange {
     }
 
     /// The names of all other nodes that have some.
-    Map<NodeId, List<NamedAddress>> all() {
-        Map<NodeId, List<NamedAddress>> all = new HashMap<>();
-        for (MemberEntry entry : roster.all()) {
-            if (entry.names.size() == 1) { // most nodes; callers compare an unchanged list at once
-                all.put(entry.id, entry.names.getFirst().names());
-            } else if (!entry.names.isEmpty()) {
-                all.put(entry.id, entry.names.stream().flatMap(it -> it.names().stream()).toList());
-            }
-        }
-        return all;
+    ClusterNames all() {
+        partial.removeIf(it -> roster.get(it) == null);
+        return decoded.read(roster.all(), partial);
     }
 
     /// The pages of all nodes, this one included.
@@ -98,7 +98,7 @@ final class NameExchange {
             MemberEntry entry = page.node().equals(self.id) ? self : roster.get(page.node());
             if (entry == self) {
                 own.restore(page);
-            } else if (entry != null && makeRoom()) {
+            } else if (entry != null && makeRoomFor(entry)) {
                 store(entry, page);
             }
         }
@@ -219,7 +219,7 @@ final class NameExchange {
         if (entry == self) { // signed before a restart
             own.supersede(page);
             signSoon(nowNanos);
-        } else if (page(entry, page.number()) != null || makeRoom()) {
+        } else if (page(entry, page.number()) != null || makeRoomFor(entry)) {
             store(entry, page);
             if (pending.remove(new PageId(page.node(), page.number())) != null || pushed) {
                 spread(entry, List.of(page), nowNanos);
@@ -261,6 +261,14 @@ final class NameExchange {
         entry.names = List.copyOf(next);
         tree.changed(entry.id);
         context.outbox().on(new GossipEvent.NamesChanged(entry.id));
+    }
+
+    private boolean makeRoomFor(MemberEntry entry) {
+        boolean hasRoom = makeRoom();
+        if (hasRoom ? partial.remove(entry.id) : partial.add(entry.id)) {
+            context.outbox().on(new GossipEvent.NamesChanged(entry.id));
+        }
+        return hasRoom;
     }
 
     /// If there are too many pages, drops those of nodes that do not answer: a hostile member may

@@ -41,15 +41,14 @@ public final class NamePage {
     private final NodeId node;
     private final int number;
     private final long sequence;
-    private final List<NamedAddress> names;
+    private final int size;
 
-    private NamePage(
-            byte[] bytes, NodeId node, int number, long sequence, List<NamedAddress> names) {
+    private NamePage(byte[] bytes, NodeId node, int number, long sequence, int size) {
         this.bytes = bytes;
         this.node = node;
         this.number = number;
         this.sequence = sequence;
-        this.names = List.copyOf(names);
+        this.size = size;
     }
 
     /// Signs a page for one cluster.
@@ -72,7 +71,7 @@ public final class NamePage {
             body.put(each.address().toBytes());
         }
         byte[] signature = identity.sign(signed(cluster, body.toBytes()));
-        return new NamePage(body.put(signature).toBytes(), node, number, sequence, names);
+        return new NamePage(body.put(signature).toBytes(), node, number, sequence, names.size());
     }
 
     /// Whether a page has room for these names.
@@ -93,17 +92,23 @@ public final class NamePage {
         NodeId node = in.id();
         int number = in.u8();
         long sequence = in.varint();
-        List<NamedAddress> names = new ArrayList<>();
-        while (in.remaining() > 0) {
-            String name = new String(in.take(in.u8()), US_ASCII);
-            byte[] address = in.take(4);
-            if (in.failed() || !NamedAddress.isName(name)) {
-                return null;
-            }
-            names.add(new NamedAddress(name, IpAddress.of(address)));
-        }
+        int size = readNames(in).size();
         boolean valid = in.isDone() && version == VERSION && number < MAX_PAGES;
-        return valid ? new NamePage(bytes.clone(), node, number, sequence, names) : null;
+        return valid ? new NamePage(bytes.clone(), node, number, sequence, size) : null;
+    }
+
+    private static List<NamedAddress> readNames(WireReader in) {
+        List<NamedAddress> names = new ArrayList<>();
+        while (in.remaining() > 0 && !in.failed()) {
+            String name = new String(in.take(in.u8()), US_ASCII);
+            IpAddress address = IpAddress.v4(in.u32());
+            if (NamedAddress.isName(name)) {
+                names.add(new NamedAddress(name, address));
+            } else {
+                in.fail();
+            }
+        }
+        return names;
     }
 
     /// Whether this identity signed the page for this cluster. Takes half a millisecond.
@@ -129,8 +134,15 @@ public final class NamePage {
         return sequence;
     }
 
+    /// The number of names.
+    public int size() {
+        return size;
+    }
+
+    /// Decodes the names at each call, because they take up to twenty times the page's memory.
     public List<NamedAddress> names() {
-        return names;
+        int start = 1 + NodeId.LENGTH + 1 + WireWriter.varintLength(sequence);
+        return readNames(new WireReader(bytes, start, bytes.length - IdentityKey.SIGNATURE_LENGTH));
     }
 
     /// The signed bytes; a copy.
@@ -140,7 +152,7 @@ public final class NamePage {
 
     @Override
     public String toString() {
-        return node + "/" + number + " #" + sequence + " " + names;
+        return node + "/" + number + " #" + sequence + " " + names();
     }
 
     private static byte[] signed(ClusterId cluster, byte[] body) {

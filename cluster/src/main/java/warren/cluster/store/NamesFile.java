@@ -15,7 +15,7 @@ public final class NamesFile {
     private NamesFile() {}
 
     public static byte[] encode(List<NamePage> pages) {
-        WireWriter body = new WireWriter();
+        WireWriter body = new WireWriter(pages.size() * (Short.BYTES + NamePage.MAX_LENGTH));
         for (NamePage page : pages) {
             byte[] bytes = page.toBytes();
             body.u16(bytes.length).put(bytes);

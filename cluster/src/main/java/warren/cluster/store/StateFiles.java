@@ -189,15 +189,14 @@ public final class StateFiles {
 
     /// Returns a file's bytes: the header, `body` and the checksum. Wipes `body`.
     public static byte[] seal(int kind, WireWriter body) {
-        byte[] content = body.toBytes();
-        WireWriter out = new WireWriter().put(MAGIC).u8(kind).u8(VERSION).put(content);
-        byte[] covered = out.toBytes();
+        // Few copies, because the names file can have 16 MiB.
+        WireWriter out = new WireWriter(HEADER_LENGTH + body.length() + CHECKSUM_LENGTH);
+        byte[] covered = out.put(MAGIC).u8(kind).u8(VERSION).put(body).toBytes();
+        body.wipe();
         out.put(checksum(covered));
+        Arrays.fill(covered, (byte) 0);
         byte[] file = out.toBytes();
         out.wipe();
-        body.wipe();
-        Arrays.fill(content, (byte) 0);
-        Arrays.fill(covered, (byte) 0);
         return file;
     }
 

@@ -297,7 +297,11 @@ public final class MemoryCluster {
             boolean knows =
                     node == of
                             || !node.isRunning()
-                            || node.gossip().names().getOrDefault(of.id(), List.of()).size()
+                            || node.gossip()
+                                            .names()
+                                            .byNode()
+                                            .getOrDefault(of.id(), List.of())
+                                            .size()
                                     == names;
             if (!knows) {
                 return false;

@@ -54,7 +54,7 @@ final class NamesSimulationTest {
     }
 
     private static boolean knows(MemoryNode node, MemoryNode of, List<String> names) {
-        List<NamedAddress> known = node.gossip().names().getOrDefault(of.id(), List.of());
+        List<NamedAddress> known = node.gossip().names().byNode().getOrDefault(of.id(), List.of());
         Set<String> all = new HashSet<>(known.stream().map(NamedAddress::name).toList());
         return all.equals(Set.copyOf(names)) && known.size() == names.size();
     }

@@ -49,6 +49,7 @@ final class DockerInventory {
     private final NetworkLabels networkLabels;
     private final StopSignals signals;
     private final Supplier<Map<String, Availability>> published;
+    private @Nullable DockerNames lastNames;
     private boolean failed;
 
     /// Whether Docker's list of containers has been read.
@@ -144,7 +145,8 @@ final class DockerInventory {
         if (loading.stream().noneMatch(inspecting::contains)) {
             loading.clear();
         }
-        DockerNames snapshot = new DockerNames(containers.values(), keys);
+        DockerNames snapshot = new DockerNames(containers.values(), keys, lastNames);
+        lastNames = snapshot;
         Set<String> undescribed = undescribed();
         Map<String, Availability> before = undescribed.isEmpty() ? Map.of() : published.get();
         Map<String, ContainerNames> names = new HashMap<>();
@@ -213,6 +215,9 @@ final class DockerInventory {
             DockerShares shares,
             Map<String, Availability> before,
             Set<String> undescribed) {
+        if (before.isEmpty() && shares.at(key).isEmpty()) { // most containers, at each event
+            return List.of();
+        }
         Stream<Share> waiting =
                 before.getOrDefault(key, Availability.READY).shares().stream()
                         .filter(

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.engine.docker.DockerContainer.Endpoint;
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
@@ -21,13 +22,26 @@ import warren.agent.machine.container.ContainerNames;
 final class DockerNames {
     private record Member(DockerContainer container, Endpoint endpoint) {}
 
+    private record Derived(DockerContainer container, Map<String, ContainerNames> names) {}
+
     private final Set<String> warrenKeys;
+
+    /// By ID, the containers that are only on Warren networks, and whose names therefore depend on
+    /// no other container: of the previous snapshot, and of this one.
+    private final Map<String, Derived> previous;
+
+    private final Map<String, Derived> derived = new HashMap<>();
 
     /// The members of each non-Warren network, by network name.
     private final Map<String, List<Member>> members = new HashMap<>();
 
     /// @param warrenKeys the keys of the endpoints that are on Warren networks
-    DockerNames(Collection<DockerContainer> containers, Set<String> warrenKeys) {
+    /// @param last the previous snapshot, whose names are reused for unchanged containers
+    DockerNames(
+            Collection<DockerContainer> containers,
+            Set<String> warrenKeys,
+            @Nullable DockerNames last) {
+        this.previous = last == null ? Map.of() : last.derived;
         this.warrenKeys = warrenKeys;
         for (DockerContainer container : containers) {
             for (Endpoint endpoint : container.endpoints()) {
@@ -41,6 +55,35 @@ final class DockerNames {
 
     /// The names of a container's Warren endpoints, by key.
     Map<String, ContainerNames> of(
+            String id,
+            DockerContainer container,
+            Function<String, Availability> availabilityByKey) {
+        Derived known = previous.get(id);
+        Map<String, ContainerNames> names =
+                known != null
+                                && known.container.equals(container)
+                                && isCurrent(known, availabilityByKey)
+                        ? known.names
+                        : derive(id, container, availabilityByKey);
+        if (names.size() == container.endpoints().size()) {
+            derived.put(id, new Derived(container, names));
+        }
+        return names;
+    }
+
+    private boolean isCurrent(Derived known, Function<String, Availability> availabilityByKey) {
+        for (Map.Entry<String, ContainerNames> each : known.names.entrySet()) {
+            if (!warrenKeys.contains(each.getKey())
+                    || !each.getValue()
+                            .availability()
+                            .equals(availabilityByKey.apply(each.getKey()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Map<String, ContainerNames> derive(
             String id,
             DockerContainer container,
             Function<String, Availability> availabilityByKey) {

@@ -54,7 +54,11 @@ final class StopSignals {
 
     /// How much longer the container counts as stopping; not positive if it does not.
     long remainingNanos(String id, StopSettings stop) {
-        return sent.getOrDefault(id, Map.of()).entrySet().stream()
+        Map<String, Sent> signals = sent.get(id);
+        if (signals == null) {
+            return 0;
+        }
+        return signals.entrySet().stream()
                 .filter(it -> stop.isStoppedBy(it.getKey()))
                 .mapToLong(it -> it.getValue().nanos - clock.getAsLong() + stop.stoppingNanos())
                 .max()

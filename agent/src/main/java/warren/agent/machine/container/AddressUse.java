@@ -33,7 +33,8 @@ public record AddressUse(
     }
 
     public boolean hasConflict(Container container) {
-        return conflicts.stream().anyMatch(it -> it.container().equals(container.name()));
+        return !conflicts.isEmpty()
+                && conflicts.stream().anyMatch(it -> it.container().equals(container.name()));
     }
 
     /// Whether this address is allocated under that name, and no other node keeps it.

@@ -396,7 +396,10 @@ public final class Containers {
         boolean changed = false;
         for (Container container : all()) {
             ContainerNames next = names.getOrDefault(container.name(), container.names());
-            next = next.with(next.data().inherited(container.names().data().isInherited()));
+            boolean isInherited = container.names().data().isInherited();
+            if (next.data().isInherited() != isInherited) {
+                next = next.with(next.data().inherited(isInherited));
+            }
             changed |=
                     !next.equals(container.names())
                             && attached.replace(

@@ -37,9 +37,11 @@ public record LocalNetworks(List<IpPrefix> internal, List<Displaced> displaced) 
 
     /// Null unless the IPv4 address is in the subnet of a displaced network.
     public @Nullable Displaced displacedAt(IpAddress address) {
-        return displaced.stream()
-                .filter(it -> it.subnet.contains(address))
-                .findFirst()
-                .orElse(null);
+        for (Displaced network : displaced) {
+            if (network.subnet.contains(address)) {
+                return network;
+            }
+        }
+        return null;
     }
 }

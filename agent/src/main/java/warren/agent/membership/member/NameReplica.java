@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.member;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +12,7 @@ import warren.agent.base.store.StateFile;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
 import warren.cluster.gossip.Gossip;
+import warren.cluster.node.ClusterNames;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
@@ -29,11 +30,12 @@ public final class NameReplica {
     private final Gossip gossip;
     private final StateFile<List<NamePage>> file;
     private long minRecordSequence;
-    private @Nullable Collection<NamedAddress> unpublished;
+    private @Nullable List<NamedAddress> unpublished;
+    private @Nullable List<NamedAddress> published;
     private boolean outdated;
     private boolean unsaved;
     private long saveNanos;
-    private volatile Map<NodeId, List<NamedAddress>> names = Map.of();
+    private volatile ClusterNames names = ClusterNames.NONE;
     private volatile int omitted;
     private volatile boolean current;
     private volatile boolean confirmed;
@@ -55,7 +57,12 @@ public final class NameReplica {
     /// The names that each other node publishes, replaced at each change. Whether it owns their
     /// addresses has not been checked.
     public Map<NodeId, List<NamedAddress>> all() {
-        return names;
+        return names.byNode();
+    }
+
+    /// See [ClusterNames#incomplete].
+    public Set<NodeId> incomplete() {
+        return names.incomplete();
     }
 
     /// Whether [#all] has caught up with a peer since the start. True at once without peers, and
@@ -81,7 +88,7 @@ public final class NameReplica {
     }
 
     /// Spreads the names of this node's containers.
-    public void publish(Collection<NamedAddress> own) {
+    public void publish(List<NamedAddress> own) {
         loop.offer(
                 () -> {
                     unpublished = own;
@@ -98,7 +105,10 @@ public final class NameReplica {
 
     void publishIfAllowed() {
         if (unpublished != null && gossip.own().sequence() >= minRecordSequence) {
-            omitted = gossip.publishNames(unpublished, host.nanoTime());
+            if (!unpublished.equals(published)) {
+                omitted = gossip.publishNames(unpublished, host.nanoTime());
+                published = unpublished;
+            }
             unpublished = null;
             loop.dueBy(gossip.nextDeadline());
         }
@@ -126,7 +136,7 @@ public final class NameReplica {
     void refresh() {
         if (outdated) {
             outdated = false;
-            names = Map.copyOf(gossip.names());
+            names = gossip.names();
             listeners.forEach(Runnable::run);
         }
         current = gossip.areNamesCurrent();

@@ -2,7 +2,6 @@
 package warren.agent.naming.access;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,11 +10,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.base.store.StateDirectory;
+import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.names.ClientNames;
@@ -48,6 +47,20 @@ public final class AccessControl {
     private volatile Admissions inForce = Admissions.NONE;
     private int loads;
 
+    private LocalClients local = LocalClients.NONE;
+
+    /// The arguments of [Admissions#of], without the parts of the map that it does not read.
+    private record Inputs(
+            List<Container> containers,
+            List<NamedAddress> local,
+            Map<NodeId, Set<NamedAddress>> remote,
+            List<IpAddress> quarantined) {}
+
+    private record Plan(Inputs inputs, RecordedServices services, Admissions result) {}
+
+    /// The last result of [#plan], which every pass and every change of any name asks for.
+    private @Nullable Plan lastPlan;
+
     public AccessControl(
             StateDirectory state, RuntimeBackup backup, NodeId self, RandomGenerator random)
             throws IOException {
@@ -64,32 +77,33 @@ public final class AccessControl {
     /// What the ruleset for this map has to admit. Changes nothing.
     public Admissions plan(NetworkMap map, ServiceDirectory services) {
         OverlayNetwork overlay = map.cluster().network();
-        Set<Client> listed =
-                ClientSelector.listedIn(map).keySet().stream()
-                        .flatMap(it -> it.candidates().stream())
-                        .collect(Collectors.toSet());
-        Set<NamedAddress> names =
-                (listed.isEmpty() && issued.isEmpty()) ? Set.of() : ClientNames.of(map.local());
-        Set<IpAddress> here = addressesInUse(map);
+        LocalClients here = localClients(map);
         Map<NodeId, Set<NamedAddress>> remote =
                 held.select(
                         (issuer, grant) ->
-                                listed.contains(Client.of(grant, overlay))
+                                here.listed().contains(Client.of(grant, overlay))
                                         && issuer.equals(map.owner(grant.address()))
                                         && map.member(issuer) != null
-                                        && !here.contains(grant.address()));
-        return Admissions.of(
-                map,
-                services,
-                names.stream().filter(it -> listed.contains(Client.of(it, overlay))).toList(),
-                remote,
-                addresses(stale(map, names)).stream().filter(here::contains).toList());
+                                        && !here.addresses().contains(grant.address()));
+        List<IpAddress> quarantined =
+                addresses(stale(map)).stream().filter(here.addresses()::contains).toList();
+        var inputs = new Inputs(map.local().containers(), here.admitted(), remote, quarantined);
+        if (lastPlan == null
+                || !lastPlan.inputs.equals(inputs)
+                || !lastPlan.services.agreesWith(services)) {
+            var recorded = new RecordedServices(services);
+            lastPlan =
+                    new Plan(
+                            inputs,
+                            recorded,
+                            Admissions.of(map, recorded, inputs.local, remote, quarantined));
+        }
+        return lastPlan.result;
     }
 
-    private static Set<IpAddress> addressesInUse(NetworkMap map) {
-        Set<IpAddress> all = new HashSet<>(map.local().attachedAddresses());
-        Stream.ofNullable(map.local().addresses().host()).forEach(all::add);
-        return all;
+    LocalClients localClients(NetworkMap map) {
+        local = local.next(map);
+        return local;
     }
 
     /// Cancels the held grants that a plan omits. They stay cancelled even if their address returns
@@ -132,9 +146,7 @@ public final class AccessControl {
     /// holds the stale grant.
     public boolean mayEndQuarantine() {
         List<IpAddress> quarantined = inForce.filters().quarantined();
-        return !quarantined.isEmpty()
-                && !addresses(stale(loadedMap(), ClientNames.of(loadedMap().local())))
-                        .containsAll(quarantined);
+        return !quarantined.isEmpty() && !addresses(stale(loadedMap())).containsAll(quarantined);
     }
 
     boolean isRouted() {
@@ -148,6 +160,11 @@ public final class AccessControl {
         NetworkMap tunnel = routed;
         return held.session(issuer)
                 .granted(response, it -> tunnel != null && issuer.equals(tunnel.owner(it)));
+    }
+
+    /// The grants whose address no longer has their name in this map.
+    Map<NodeId, Set<NamedAddress>> stale(NetworkMap map) {
+        return stale(map, localClients(map).names());
     }
 
     /// See [IssuedGrants#stale]. Only holders that this node's packets may reach count.
@@ -188,7 +205,7 @@ public final class AccessControl {
     /// @param names null if they are unknown
     public @Nullable Diagnosis obstacle(
             NetworkMap map, IpAddress address, @Nullable ContainerNames names) {
-        if (addressesInUse(map).contains(address)) {
+        if (localClients(map).addresses().contains(address)) {
             return null;
         }
         List<String> own = names == null ? List.of() : ClientNames.of(names);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
@@ -55,48 +56,65 @@ public record Admissions(
                 admitted.stream()
                         .sorted()
                         .collect(Collectors.groupingBy(it -> Client.of(it, overlay)));
-        Map<ClientSelector, Clients> selected = new HashMap<>();
+        var budget = new Budget(overlay, selector -> select(selector, clients, services));
         List<AccessFilters.Target> targets = new ArrayList<>();
         List<AccessFilters.Target> pending = new ArrayList<>();
         Set<IpAddress> overLimit = new HashSet<>();
-        int room = LIMIT;
         for (Container container : map.local().containers()) {
             AccessRule rule = container.rule();
             if (container.rulePending()) {
                 pending.add(target(container, List.of()));
             } else if (rule != null) {
-                Map<ClientSelector, Clients> added = new HashMap<>();
-                List<AccessFilters.Permit> permits = new ArrayList<>();
-                for (AccessRule.Entry entry : rule.entries()) {
-                    Clients sources = null;
-                    if (!entry.isForAnyone()) {
-                        var selector = ClientSelector.of(entry, container, overlay);
-                        sources =
-                                (selected.containsKey(selector) ? selected : added)
-                                        .computeIfAbsent(
-                                                selector, it -> select(it, clients, services));
-                    }
-                    permits.add(permit(sources, entry.ports()));
-                }
-                int size =
-                        permits.size()
-                                + added.values().stream()
-                                        .mapToInt(it -> it.addresses().size())
-                                        .sum();
-                if (size > room) {
+                List<AccessFilters.Permit> permits = budget.permits(container, rule);
+                if (permits == null) {
                     overLimit.add(container.address());
-                    targets.add(target(container, List.of()));
-                } else {
-                    room -= size;
-                    selected.putAll(added);
-                    targets.add(target(container, permits));
                 }
+                targets.add(target(container, Objects.requireNonNullElse(permits, List.of())));
             }
         }
         List<IpAddress> here =
                 local.stream().map(NamedAddress::address).distinct().sorted().toList();
         return new Admissions(
                 new AccessFilters(targets, here, quarantined, pending), held, overLimit);
+    }
+
+    /// Turns rules into permits while they fit [#LIMIT]. The clients of a name count only once.
+    private static final class Budget {
+        private final OverlayNetwork overlay;
+        private final Function<ClientSelector, Clients> finder;
+        private final Map<ClientSelector, Clients> found = new HashMap<>();
+        private final Set<Clients> counted = new HashSet<>();
+        private int room = LIMIT;
+
+        Budget(OverlayNetwork overlay, Function<ClientSelector, Clients> finder) {
+            this.overlay = overlay;
+            this.finder = finder;
+        }
+
+        /// Null if the rule does not fit.
+        @Nullable List<AccessFilters.Permit> permits(Container container, AccessRule rule) {
+            List<AccessFilters.Permit> permits = new ArrayList<>();
+            Set<Clients> added = new HashSet<>();
+            int size = rule.entries().size();
+            for (AccessRule.Entry entry : rule.entries()) {
+                Clients sources = null;
+                if (!entry.isForAnyone()) {
+                    sources =
+                            found.computeIfAbsent(
+                                    ClientSelector.of(entry, container, overlay), finder);
+                    if (!counted.contains(sources) && added.add(sources)) {
+                        size += sources.addresses().size();
+                    }
+                }
+                permits.add(permit(sources, entry.ports()));
+            }
+            if (size > room) {
+                return null;
+            }
+            room -= size;
+            counted.addAll(added);
+            return permits;
+        }
     }
 
     private static AccessFilters.Target target(

@@ -14,7 +14,6 @@ import warren.agent.machine.host.AgentSocket;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
-import warren.agent.naming.names.ClientNames;
 import warren.agent.naming.names.Names;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -83,7 +82,7 @@ public final class GrantExchange {
 
     private void respond(Member holder, GrantMessage.Request request) {
         try {
-            Set<NamedAddress> local = ClientNames.of(map.get().local());
+            Set<NamedAddress> local = access.localClients(map.get()).names();
             GrantMessage response = access.issued.respond(holder.id(), request, local);
             socket.send(holder.address(), response.encode());
             surveyDue = true;

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import warren.agent.membership.map.NetworkMap;
-import warren.agent.naming.names.ClientNames;
 import warren.agent.naming.names.Names;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
@@ -48,9 +47,7 @@ record GrantSurvey(
                     .filter(it -> isOtherNode(it, map, names))
                     .forEach(nodeNames::add);
         }
-        Map<NodeId, Set<NamedAddress>> stale =
-                access.issued.isEmpty() ? Map.of() : access.stale(map, ClientNames.of(map.local()));
-        return new GrantSurvey(targets, listed, stale, List.copyOf(nodeNames));
+        return new GrantSurvey(targets, listed, access.stale(map), List.copyOf(nodeNames));
     }
 
     private static boolean isOtherNode(Client client, NetworkMap map, Names names) {

@@ -23,6 +23,10 @@ final class IssuedGrants {
     /// are kept. Ephemeral nodes would make them pile up without this limit.
     static final int MAX_DROPPED_HOLDERS = 1024;
 
+    /// The limit for all holders together, which keeps other nodes from filling the heap. A holder
+    /// reports a client that gets no grant.
+    static final int MAX_GRANTS = 100_000;
+
     private final StateFile<Map<NodeId, Set<NamedAddress>>> file;
     private final RandomGenerator random;
     private final Map<NodeId, Long> tokens = new HashMap<>();
@@ -38,10 +42,6 @@ final class IssuedGrants {
         this.byHolder = file.load();
     }
 
-    boolean isEmpty() {
-        return byHolder.isEmpty();
-    }
-
     /// @param names those of this node's containers and devices
     GrantMessage respond(NodeId holder, GrantMessage.Request request, Set<NamedAddress> names)
             throws IOException {
@@ -49,10 +49,15 @@ final class IssuedGrants {
         if (request.token() != token) {
             return new GrantMessage.Retry(request.number(), token);
         }
+        Set<NamedAddress> held = byHolder.getOrDefault(holder, Set.of());
         Set<NamedAddress> granted = new HashSet<>(request.wanted());
         granted.retainAll(names);
+        int ofOthers = byHolder.values().stream().mapToInt(Set::size).sum() - held.size();
+        if (ofOthers + granted.size() > MAX_GRANTS) {
+            granted.retainAll(held);
+        }
         Set<NamedAddress> kept = new HashSet<>(request.inUse());
-        kept.retainAll(byHolder.getOrDefault(holder, Set.of()));
+        kept.retainAll(held);
         kept.addAll(granted);
 
         Map<NodeId, Set<NamedAddress>> next = new TreeMap<>(byHolder);

@@ -23,23 +23,20 @@ final class GuardedNames {
     private Set<String> names = Set.of();
     private long version = -1;
     private long foundNanos;
+    private LocalNames local = LocalNames.NONE;
+
+    /// The named Docker containers of `local`; none on a node without data or a second project.
+    private List<Container> docker = List.of();
 
     /// @param table is not asked for on a node without data or a second Compose project
+    @SuppressWarnings("ReferenceEquality") // the local names are replaced when they change
     Set<String> find(
-            Collection<Container> attached,
-            Supplier<NameTable> table,
-            OverlayNetwork overlay,
-            long nowNanos) {
-        List<Container> docker =
-                attached.stream().filter(it -> it.isDocker() && !it.isUnnamed()).toList();
-        boolean hasProjects =
-                docker.stream()
-                                .map(it -> it.names().project().name())
-                                .filter(it -> !it.isEmpty())
-                                .distinct()
-                                .count()
-                        > 1;
-        if (!hasProjects && docker.stream().noneMatch(it -> it.names().data().exists())) {
+            LocalNames next, Supplier<NameTable> table, OverlayNetwork overlay, long nowNanos) {
+        if (next != local) {
+            local = next;
+            docker = atRisk(next.containers().values());
+        }
+        if (docker.isEmpty()) {
             version = -1;
             return Set.of();
         }
@@ -50,6 +47,20 @@ final class GuardedNames {
             foundNanos = nowNanos;
         }
         return names;
+    }
+
+    private static List<Container> atRisk(Collection<Container> attached) {
+        List<Container> docker =
+                attached.stream().filter(it -> it.isDocker() && !it.isUnnamed()).toList();
+        long projects =
+                docker.stream()
+                        .map(it -> it.names().project().name())
+                        .filter(it -> !it.isEmpty())
+                        .distinct()
+                        .count();
+        return projects > 1 || docker.stream().anyMatch(it -> it.names().data().exists())
+                ? docker
+                : List.of();
     }
 
     private static Set<String> hidden(

@@ -3,6 +3,7 @@ package warren.agent.naming.names;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -96,19 +96,9 @@ record LocalNames(
                 it -> names.add(new NamedAddress(NamedAddress.ofTitle(it.name()), it.address())));
         Set<NamedAddress> ofStopped = new LinkedHashSet<>(unaddressed(nextMarkers.others()));
         names.addAll(ofStopped);
-        List<NamedAddress> sorted =
-                names.stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        it ->
-                                                NameEncoding.omissionOrder(
-                                                        it, ofStopped.contains(it)),
-                                        TreeMap::new,
-                                        Collectors.toList()))
-                        .values()
-                        .stream()
-                        .flatMap(List::stream)
-                        .toList();
+        names.sort(
+                Comparator.comparingInt(
+                        it -> NameEncoding.omissionOrder(it, ofStopped.contains(it))));
         return new LocalNames(
                 byAddress,
                 admitted.stream().collect(Collectors.toMap(Device::address, it -> it)),
@@ -116,7 +106,7 @@ record LocalNames(
                 nextMarkers,
                 unnamed,
                 awaited,
-                sorted.equals(published) ? published : sorted);
+                names.equals(published) ? published : List.copyOf(names));
     }
 
     private static List<NamedAddress> unaddressed(List<String> markers) {

@@ -3,11 +3,11 @@ package warren.agent.naming.names;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Availability;
@@ -61,11 +61,11 @@ final class NameEncoding {
 
     private static final String WITHHELD = ".x" + RESERVED;
 
-    private static final Pattern SHORT_ID = Pattern.compile("[0-9a-f]{12}");
+    private static final int SHORT_ID_LENGTH = 12;
 
     /// The greatest is usually the container's own name, which then needs no marker.
     private static final Comparator<String> LIKELY_TITLE =
-            Comparator.comparing((String name) -> !SHORT_ID.matcher(name).matches())
+            Comparator.comparing((String name) -> !isShortId(name))
                     .thenComparing(String::length)
                     .thenComparing(Comparator.naturalOrder());
 
@@ -117,7 +117,7 @@ final class NameEncoding {
         if (name.name().equals(HEALTHY)) {
             return 4;
         }
-        if (SHORT_ID.matcher(name.name()).matches()) {
+        if (isShortId(name.name())) {
             return 3;
         }
         if (isOfStopped) {
@@ -127,7 +127,12 @@ final class NameEncoding {
     }
 
     static boolean isShortId(String name) {
-        return SHORT_ID.matcher(name).matches();
+        for (int i = 0; i < name.length(); i++) {
+            if (!HexFormat.isHexDigit(name.charAt(i))) {
+                return false;
+            }
+        }
+        return name.length() == SHORT_ID_LENGTH;
     }
 
     /// A name as gossip carries it: itself, or its hash if it is too long or has other characters.

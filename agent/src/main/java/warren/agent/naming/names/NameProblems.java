@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.List;
 import warren.agent.base.problem.ProblemCode;
+import warren.cluster.node.ClusterNames;
 import warren.control.Diagnosis;
+import warren.control.text.NameList;
 
 /// The text of the problems with this node's names. Pure.
 final class NameProblems {
@@ -29,5 +32,15 @@ final class NameProblems {
                         omitted
                                 + " container names or shared containers of this node are unknown to other nodes")
                 .fix("use fewer or shorter names and aliases");
+    }
+
+    /// @param nodes those whose names are left out
+    static Diagnosis tooManyInCluster(List<String> nodes) {
+        return ProblemCode.DNS_FAILED
+                .of("this node cannot resolve the containers of " + NameList.of(nodes, 3))
+                .because(
+                        "a cluster may have %d names, or 16 MiB of them"
+                                .formatted(ClusterNames.LIMIT))
+                .fix("use fewer or shorter names and aliases, first on those nodes");
     }
 }

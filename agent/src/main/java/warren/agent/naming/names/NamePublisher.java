@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.EngineContents;
+import warren.agent.machine.device.Device;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.feature.Check;
 import warren.agent.membership.feature.Feature;
@@ -38,7 +40,22 @@ public final class NamePublisher implements Feature {
     private final HeldNames held;
     private EngineContents contents = EngineContents.UNKNOWN;
     private Set<IpAddress> ipv4Only = Set.of();
-    private boolean hasPublished;
+    /// What the published names derive from; null until the first names are published.
+    private @Nullable Source source;
+
+    private record Source(
+            List<Container> containers, List<Device> devices, @Nullable NamedAddress self) {
+        static Source of(NetworkMap map) {
+            String name = NamedAddress.ofTitle(map.own().name());
+            IpAddress address = map.local().addresses().host();
+            return new Source(
+                    connected(map),
+                    map.local().admittedDevices(),
+                    address != null && NamedAddress.isName(name)
+                            ? new NamedAddress(name, address)
+                            : null);
+        }
+    }
 
     public NamePublisher(NodeCore core) {
         this.host = core.host();
@@ -115,9 +132,18 @@ public final class NamePublisher implements Feature {
 
     /// Publishes the names of the map's containers. Waits for no loop, but may write a file.
     public synchronized void publish() {
-        NetworkMap now = map.get();
-        List<Container> containers = connected(now);
-        publish(now, containers, decide(containers));
+        Source now = Source.of(map.get());
+        publish(now, decide(now.containers));
+    }
+
+    /// Like [#publish], but cheap if no container or device has changed, as after most passes.
+    synchronized void publishChanges() {
+        if (local.starting().isEmpty() && Source.of(map.get()).equals(source)) {
+            poll();
+            gossip.publish(local.published()); // a busy loop may have dropped them
+        } else {
+            publish();
+        }
     }
 
     private static List<Container> connected(NetworkMap now) {
@@ -131,35 +157,28 @@ public final class NamePublisher implements Feature {
         return held.markers(services.markers(), ipv4Only);
     }
 
-    private void publish(NetworkMap now, List<Container> containers, OwnMarkers markers) {
-        String name = NamedAddress.ofTitle(now.own().name());
-        IpAddress address = now.local().addresses().host();
-        NamedAddress self =
-                address != null && NamedAddress.isName(name)
-                        ? new NamedAddress(name, address)
-                        : null;
+    private void publish(Source now, OwnMarkers markers) {
         local =
                 local.next(
-                        now.cluster().network(),
-                        containers,
-                        now.local().admittedDevices(),
-                        self,
+                        map.get().cluster().network(),
+                        now.containers,
+                        now.devices,
+                        now.self,
                         markers,
                         host.nanoTime());
-        hasPublished = true;
-        gossip.publish(local.published()); // each time, because a busy loop may drop it
+        source = now;
+        gossip.publish(local.published());
         listeners.forEach(Runnable::run);
     }
 
     /// Reacts to other nodes' claims and to the passing of time. Call it at least every second, on
     /// a platform thread.
     public synchronized void poll() {
-        if (held.poll() && hasPublished) {
-            NetworkMap now = map.get();
-            List<Container> containers = connected(now);
-            OwnMarkers markers = decide(containers);
+        if (held.poll() && source != null) {
+            Source now = Source.of(map.get());
+            OwnMarkers markers = decide(now.containers);
             if (!markers.equals(local.markers())) {
-                publish(now, containers, markers);
+                publish(now, markers);
             }
         }
         held.endConnections();
@@ -179,7 +198,7 @@ public final class NamePublisher implements Feature {
     public synchronized void setIpv4Only(Set<IpAddress> addresses) {
         boolean changed = !addresses.equals(ipv4Only);
         ipv4Only = addresses;
-        if (changed && hasPublished) {
+        if (changed && source != null) {
             publish();
         }
     }

@@ -7,11 +7,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Readiness;
@@ -75,8 +76,12 @@ final class NameTable {
 
     private final Map<NodeId, Node> nodes = new HashMap<>();
 
-    /// By [NameEncoding#key]. `db.main` is also listed under `.main`.
+    /// By [NameEncoding#key].
     private final Map<String, List<Entry>> index = new HashMap<>();
+
+    /// The keys that have several labels and are no markers, sorted so that all names under a
+    /// domain follow each other.
+    private final NavigableSet<String> dotted = new TreeSet<>(NameTable::compareFromEnd);
 
     private final ClaimIndex claims = new ClaimIndex();
 
@@ -146,9 +151,15 @@ final class NameTable {
         nodes.put(id, node);
         claims.add(id, published);
         for (NamedAddress name : published) {
-            Entry entry = new Entry(node, name.address());
-            keys(name)
-                    .forEach(key -> index.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(entry));
+            String key = name.name();
+            if (ShareMarker.isMarker(key) || NameClaim.isMarker(key)) {
+                continue; // no query asks for it
+            }
+            index.computeIfAbsent(key, _ -> new ArrayList<>(1))
+                    .add(new Entry(node, name.address()));
+            if (key.contains(".") && !key.endsWith(NameEncoding.RESERVED)) {
+                dotted.add(key);
+            }
         }
     }
 
@@ -158,23 +169,23 @@ final class NameTable {
             return;
         }
         claims.remove(id, node.published);
-        for (String key : node.published.stream().flatMap(NameTable::keys).distinct().toList()) {
-            List<Entry> entries = entries(key);
-            entries.removeIf(it -> it.node == node);
-            if (entries.isEmpty()) {
+        for (String key : node.published.stream().map(NamedAddress::name).distinct().toList()) {
+            List<Entry> entries = index.get(key);
+            if (entries != null && entries.removeIf(it -> it.node == node) && entries.isEmpty()) {
                 index.remove(key);
+                dotted.remove(key);
             }
         }
     }
 
-    private static Stream<String> keys(NamedAddress published) {
-        String name = published.name();
-        if (ShareMarker.isMarker(name) || NameClaim.isMarker(name)) {
-            return Stream.empty(); // no query asks for it
+    private static int compareFromEnd(String one, String other) {
+        for (int i = 1; i <= Math.min(one.length(), other.length()); i++) {
+            int order = one.charAt(one.length() - i) - other.charAt(other.length() - i);
+            if (order != 0) {
+                return order;
+            }
         }
-        return IntStream.range(0, name.endsWith(NameEncoding.RESERVED) ? 1 : name.length())
-                .filter(at -> at == 0 || name.charAt(at) == '.')
-                .mapToObj(name::substring);
+        return one.length() - other.length();
     }
 
     private List<Entry> entries(String key) {
@@ -359,7 +370,16 @@ final class NameTable {
     }
 
     synchronized boolean hasNamesUnder(String name, Predicate<ContainerNetwork> networks) {
-        return entries("." + name).stream().anyMatch(it -> counts(it, networks));
+        String suffix = "." + name;
+        for (String key : dotted.tailSet(suffix)) {
+            if (!key.endsWith(suffix)) {
+                break;
+            }
+            if (entries(key).stream().anyMatch(it -> counts(it, networks))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     synchronized boolean hasShortId(IpAddress address) {

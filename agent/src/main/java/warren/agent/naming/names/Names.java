@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -37,6 +38,7 @@ import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.ClusterContainer;
 import warren.control.Diagnosis;
@@ -141,7 +143,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
 
     /// Publishes the map's containers and answers their queries. Their links must be configured.
     public void serve() {
-        publisher.publish();
+        publisher.publishChanges();
         stable.resume();
         LocalState now = map.get().local();
         guardNames();
@@ -158,7 +160,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     private void guardNames() {
         listeners.guard(
                 guarded.find(
-                        publisher.local().containers().values(),
+                        publisher.local(),
                         publisher::table,
                         map.get().cluster().network(),
                         host.nanoTime()));
@@ -341,6 +343,15 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         long unnamed = publisher.local().missedNames(gossip.names().omitted());
         if (unnamed > 0) {
             all.add(NameProblems.tooMany(unnamed));
+        }
+        Set<NodeId> omitted = gossip.names().incomplete();
+        List<String> incomplete =
+                map.get().peers().stream()
+                        .filter(it -> omitted.contains(it.id()))
+                        .map(it -> it.record().name())
+                        .toList();
+        if (!incomplete.isEmpty()) {
+            all.add(NameProblems.tooManyInCluster(incomplete));
         }
         return all;
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,36 @@ class GrantProtocolTest {
 
         byHolder.remove(new NodeId(0, count - 1));
         assertEquals(byHolder, issuer.stale(Set.of(), _ -> true));
+    }
+
+    @Test
+    void beyondTheLimitAHolderKeepsItsGrantsButGetsNoMore(@TempDir Path directory)
+            throws IOException {
+        Set<NamedAddress> hundred =
+                IntStream.range(0, 100)
+                        .mapToObj(it -> new NamedAddress("web", IpAddress.v4(it)))
+                        .collect(Collectors.toSet());
+        Map<NodeId, Set<NamedAddress>> byHolder = new TreeMap<>();
+        for (int number = 1; number < IssuedGrants.MAX_GRANTS / 100; number++) {
+            byHolder.put(new NodeId(0, number), hundred);
+        }
+        file = new GrantsFile(new NodeId(2, 2)).in(StateDirectory.open(directory), "grants");
+        file.save(byHolder);
+        issuer = new IssuedGrants(file, random);
+        Set<NamedAddress> more = new HashSet<>(hundred);
+        more.add(new NamedAddress("db", IpAddress.v4(100)));
+
+        assertEquals(hundred, request(hundred));
+        assertEquals(hundred, request(more));
+    }
+
+    private Set<NamedAddress> request(Set<NamedAddress> wanted) throws IOException {
+        var retry =
+                (GrantMessage.Retry)
+                        issuer.respond(
+                                HOLDER, new GrantMessage.Request(1, 0, wanted, Set.of()), wanted);
+        var request = new GrantMessage.Request(2, retry.token(), wanted, Set.of());
+        return ((GrantMessage.Granted) issuer.respond(HOLDER, request, wanted)).grants();
     }
 
     @Test

@@ -116,7 +116,7 @@ final class Scenario {
         double one = until(cluster, () -> cluster.allKnow(busy, each + 1));
         MemoryNode joiner = cluster.boot();
         joiner.joinInTime(busy);
-        double all = until(cluster, () -> joiner.gossip().names().size() == size - 1);
+        double all = until(cluster, () -> joiner.gossip().names().byNode().size() == size - 1);
         return new Names(one, all, idle);
     }
 

@@ -62,18 +62,13 @@ public record PortInspector(
                             .map(AccessRule.Entry::name)
                             .findFirst()
                             .orElse(who);
-            Diagnosis limit = admissions.get().limitProblem(container);
             rule =
-                    limit != null
-                            ? CheckResult.failed(ABOUT, limit)
-                            : decide(
-                                    container,
-                                    entries.stream()
-                                            .filter(it -> it.ports().overlaps(ports))
-                                            .toList(),
-                                    who,
-                                    source,
-                                    ports);
+                    decide(
+                            container,
+                            entries.stream().filter(it -> it.ports().overlaps(ports)).toList(),
+                            who,
+                            source,
+                            ports);
         } else if (!exempt && toHost && ports.first() != 0 && !isServed(target, ports)) {
             rule =
                     CheckResult.failed(
@@ -155,6 +150,10 @@ public record PortInspector(
         String name = container.title();
         if (container.rulePending()) {
             return CheckResult.failed(ABOUT, PendingRule.describe(container));
+        }
+        Diagnosis limit = admissions.get().limitProblem(container);
+        if (limit != null) {
+            return CheckResult.failed(ABOUT, limit);
         }
         if (!admitting.isEmpty()) {
             return CheckResult.passed(

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.naming.access;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.naming.names.ServiceDirectory;
+import warren.cluster.node.NamedAddress;
+
+/// Remembers the answers of a directory, to tell later whether a result that depends on them is
+/// still valid. Not thread-safe.
+final class RecordedServices implements ServiceDirectory {
+    private record Service(String project, String name) {}
+
+    private final ServiceDirectory directory;
+    private final Map<Service, Boolean> services = new HashMap<>();
+    private final Map<NamedAddress, Optional<ServiceId>> clients = new HashMap<>();
+
+    RecordedServices(ServiceDirectory directory) {
+        this.directory = directory;
+    }
+
+    @Override
+    public boolean hasService(String project, String service) {
+        return services.computeIfAbsent(
+                new Service(project, service), _ -> directory.hasService(project, service));
+    }
+
+    @Override
+    public @Nullable ServiceId serviceOf(NamedAddress client) {
+        return clients.computeIfAbsent(
+                        client, _ -> Optional.ofNullable(directory.serviceOf(client)))
+                .orElse(null);
+    }
+
+    /// Whether a directory gives the recorded answers.
+    boolean agreesWith(ServiceDirectory other) {
+        return services.entrySet().stream()
+                        .allMatch(
+                                it ->
+                                        it.getValue()
+                                                == other.hasService(
+                                                        it.getKey().project, it.getKey().name))
+                && clients.entrySet().stream()
+                        .allMatch(
+                                it ->
+                                        it.getValue()
+                                                .equals(
+                                                        Optional.ofNullable(
+                                                                other.serviceOf(it.getKey()))));
+    }
+}
