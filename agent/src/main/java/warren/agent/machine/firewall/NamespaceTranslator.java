@@ -33,6 +33,9 @@ public final class NamespaceTranslator implements AddressTranslator {
 
     private static final int TCP = 6;
 
+    /// The kernel lists flows for one caller at a time, and the other callers spin meanwhile.
+    private static final Object LISTING = new Object();
+
     private interface Action {
         void run(Update update, NetworkNamespace namespace) throws IOException;
     }
@@ -140,8 +143,14 @@ public final class NamespaceTranslator implements AddressTranslator {
     ///
     /// @return false if open TCP connections remain
     private static boolean moveFlows(Update update, NetworkNamespace namespace) throws IOException {
+        if (namespace.run(ConnectionTable::isEmpty)) {
+            return true;
+        }
         try (ConnectionTable table = namespace.run(ConnectionTable::open)) {
-            List<Connection> stale = table.find(it -> isStale(it, update));
+            List<Connection> stale;
+            synchronized (LISTING) {
+                stale = table.find(it -> isStale(it, update));
+            }
             Set<Ends> open =
                     stale.stream().anyMatch(NamespaceTranslator::hasHandshake)
                             ? Ends.of(namespace.run(TcpConnections::list))

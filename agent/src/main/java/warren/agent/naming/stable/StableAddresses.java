@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.RuntimeBackup;
@@ -170,7 +171,8 @@ public final class StableAddresses implements AutoCloseable {
         lastMap = now;
         lastRunNanos = nowNanos;
         if (changed) {
-            clients.keySet().removeIf(it -> !it.track(now.local().containers(), translator));
+            Map<Path, List<Container>> attached = byNamespace(now);
+            clients.keySet().removeIf(it -> !it.track(attached, translator));
         }
         Map<StableClient, List<Query>> asked = takeQueries(now, nowNanos);
         try {
@@ -233,10 +235,17 @@ public final class StableAddresses implements AutoCloseable {
             }
             asked.computeIfAbsent(client, _ -> new ArrayList<>()).add(query);
         }
-        asked.keySet().stream()
-                .filter(it -> !it.track(now.local().containers(), translator))
-                .forEach(clients::remove);
+        if (!asked.isEmpty()) {
+            Map<Path, List<Container>> attached = byNamespace(now);
+            asked.keySet().stream()
+                    .filter(it -> !it.track(attached, translator))
+                    .forEach(clients::remove);
+        }
         return asked;
+    }
+
+    private static Map<Path, List<Container>> byNamespace(NetworkMap map) {
+        return map.local().containers().stream().collect(Collectors.groupingBy(Container::netns));
     }
 
     private void answer(StableClient client, Query query, long nowNanos) {

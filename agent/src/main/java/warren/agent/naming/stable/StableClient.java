@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -117,9 +118,14 @@ final class StableClient {
     /// Takes this client's attachments from those of the node. A client without attachments keeps
     /// its names, because it may be connected again.
     ///
+    /// @param all by the path of their namespace
     /// @return false if the namespace is gone
-    boolean track(List<Container> all, AddressTranslator translator) {
-        List<Container> next = all.stream().filter(this::owns).toList();
+    boolean track(Map<Path, List<Container>> all, AddressTranslator translator) {
+        List<Container> next =
+                paths.stream()
+                        .flatMap(it -> all.getOrDefault(it, List.of()).stream())
+                        .sorted(Comparator.comparing(Container::name))
+                        .toList();
         boolean same = !next.isEmpty() && keys(next).equals(keys(attachments));
         if (!next.isEmpty()) {
             lastAttachment = next.getFirst();
