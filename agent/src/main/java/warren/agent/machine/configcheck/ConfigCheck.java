@@ -33,14 +33,19 @@ public final class ConfigCheck {
         this.invalid = invalid;
     }
 
+    /// See [ParsedFile#parse].
+    interface Parser {
+        ParsedFile parse(String name, List<String> lines) throws IOException;
+    }
+
     /// @param required whether a missing file is a problem
     public static ConfigCheck read(Path path, boolean required) {
-        return read(path, required, UnaryOperator.identity(), new LastParse());
+        return read(path, required, UnaryOperator.identity(), ParsedFile::parse);
     }
 
     /// @param options applies the options of `warren agent` to the values of the file
     static ConfigCheck read(
-            Path path, boolean required, UnaryOperator<SettingValues> options, LastParse parser) {
+            Path path, boolean required, UnaryOperator<SettingValues> options, Parser parser) {
         try {
             List<String> lines =
                     !required && Files.notExists(path) ? List.of() : ParsedFile.read(path);

@@ -8,12 +8,12 @@ import warren.agent.base.config.ParsedFile;
 
 /// Parses one file again only if its lines have changed, because each `status` checks the file and
 /// a large file is slow to parse. Thread-safe.
-final class LastParse {
+final class LastParse implements ConfigCheck.Parser {
     private List<String> lines = List.of();
     private @Nullable ParsedFile result;
 
-    /// See [ParsedFile#parse].
-    synchronized ParsedFile parse(String name, List<String> next) throws IOException {
+    @Override
+    public synchronized ParsedFile parse(String name, List<String> next) throws IOException {
         if (result == null || !next.equals(lines)) {
             result = ParsedFile.parse(name, next);
             lines = next;
