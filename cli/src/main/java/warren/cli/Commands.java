@@ -102,7 +102,7 @@ final class Commands {
             subcommand.printHelp(console.out());
             return Exit.DONE;
         }
-        // The first call of a record's `equals` would make every command a sixth slower.
+        // The first call of a record's `equals` would slow every command down.
         if (subcommand.name().equals(WireguardCommand.COMMAND.name())) {
             return WireguardCommand.run(console, arguments);
         }

@@ -17,8 +17,10 @@ import java.util.List;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.configcheck.ConfigCheck;
 import warren.control.AgentClient;
+import warren.control.BuildInfo;
 import warren.control.ClusterContainer;
 import warren.control.ContainerStatus;
+import warren.control.FastPathStatus;
 import warren.control.Message;
 import warren.control.NodeRef;
 import warren.control.NodeStatus;
@@ -95,6 +97,9 @@ final class Training {
                     case "/v1/peers" -> Message.jsonText(List.of(peer()));
                     case "/v1/containers" -> Message.jsonText(List.of(container()));
                     case "/v1/rules", "/v1/shared" -> "[]";
+                    case "/v1/version" -> new BuildInfo("0.0.0", "0123456789ab").jsonText();
+                    case "/v1/fast-path" ->
+                            new FastPathStatus("auto", true, 1, List.of("none")).jsonText();
                     case "/v1/token" -> new Token("none").jsonText();
                     case "/v1/config" ->
                             ConfigCheck.parse("agent.conf", List.of()).report().jsonText();

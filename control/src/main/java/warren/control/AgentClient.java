@@ -36,6 +36,7 @@ public final class AgentClient {
 
     /// @throws RefusedException if the agent refuses or is not running
     public <Q, R> R call(Route<Q, R> route, Q request) throws IOException {
+        JsonPreloader.start();
         byte[] body = route.request().writer().apply(request);
         return route.response()
                 .reader()
@@ -52,9 +53,11 @@ public final class AgentClient {
 
     private byte[] exchange(String method, String path, byte[] body, Duration limit)
             throws IOException {
+
         try (UnixHttp http = connect(limit)) {
             UnixHttp.Response response = http.send(method, path, body);
             byte[] answer = response.body().readNBytes(LIMIT + 1);
+
             if (answer.length > LIMIT) {
                 throw new IOException("the agent's response is too long");
             }

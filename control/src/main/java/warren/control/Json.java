@@ -25,8 +25,8 @@ import warren.control.RecordLayout.Field;
 /// Records as JSON: their components are the fields of an object, in the same order. Unknown fields
 /// are ignored, so that a newer agent can send more to an older client.
 ///
-/// This class uses only Jackson's streaming API, because setting up a mapper would make a command
-/// take a third longer, and its record mapping another third.
+/// This class uses only Jackson's streaming API, because setting up a mapper and its record
+/// mapping would slow every command down.
 final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
