@@ -5,7 +5,7 @@
 
 root=${root:?}
 
-# bench_nodes wide|nodes|monitoring|idle|discovery|stable|recovery [COUNT|REGEX]: the benchmarks that are system tests.
+# bench_nodes wide|limits|nodes|monitoring|idle|discovery|stable|recovery [COUNT|REGEX]: the benchmarks that are system tests.
 bench_nodes() {
     local count=${2:-50} test=()
     if [[ $1 == nodes ]]; then
@@ -42,13 +42,13 @@ bench() {
     what=${1:-primitives}
     case $what in
         primitives | tunnel | containers | dns | cluster | reconcile | fleet) ;;
-        wide | nodes | monitoring | idle | discovery | stable | recovery)
+        wide | limits | nodes | monitoring | idle | discovery | stable | recovery)
             need_root
             ready_for_tests
             bench_nodes "$what" "${2:-}"
             return
             ;;
-        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, wide, nodes, monitoring, idle, discovery, stable or recovery)" ;;
+        *) die "no such benchmark: $what (primitives, tunnel, containers, dns, cluster, reconcile, fleet, wide, limits, nodes, monitoring, idle, discovery, stable or recovery)" ;;
     esac
     ready
     if [[ $what == tunnel || $what == containers ]]; then

@@ -31,6 +31,7 @@ final class Costs {
 
     void add(String row, int size, double value) {
         rows.computeIfAbsent(row, _ -> new TreeMap<>()).put(size, value);
+        System.out.printf(Locale.ROOT, "measured at %d: %s: %.2f%n", size, row, value);
     }
 
     void add(String row, int size, Cost cost) {
@@ -41,7 +42,7 @@ final class Costs {
     /// Repeats an operation after one round of warm-up. The result is the mean of the middle half
     /// of the rounds, which leaves out the agent's periodic work.
     ///
-    /// @param idleShare the agent's idle use of a core, which is subtracted
+    /// @param idleShare [Idle#typical], which is subtracted
     static Cost measure(WarrenNode node, double idleShare, int rounds, Operation operation)
             throws IOException {
         long pid = node.agent().pid();
@@ -72,17 +73,30 @@ final class Costs {
                 .orElseThrow();
     }
 
-    /// The share of a core that the agent uses during one period of its full passes.
-    static double idleShare(WarrenNode node) {
+    /// The share of a core that an idle agent uses.
+    ///
+    /// @param mean including the periodic passes
+    /// @param typical without them, like the result of [#measure]
+    record Idle(double mean, double typical) {}
+
+    /// Waits until the work of starting containers has ended, and then measures two periods of the
+    /// agent's full passes.
+    static Idle idle(WarrenNode node) {
+        Pause.of(Duration.ofSeconds(35));
         long pid = node.agent().pid();
-        double before = ProcessCost.cpuSecondsWithChildren(pid);
-        Pause.of(Duration.ofSeconds(30));
-        return (ProcessCost.cpuSecondsWithChildren(pid) - before) / 30;
+        List<Double> shares = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            double before = ProcessCost.cpuSecondsWithChildren(pid);
+            Pause.of(Duration.ofSeconds(5));
+            shares.add((ProcessCost.cpuSecondsWithChildren(pid) - before) / 5);
+        }
+        return new Idle(
+                shares.stream().mapToDouble(it -> it).average().orElseThrow(), middleMean(shares));
     }
 
     /// Waits for the passes that a change causes, whose delay grows with the node's containers.
     static void settle(int containers) {
-        Pause.of(Duration.ofMillis(700 + 11L * containers));
+        Pause.of(Duration.ofMillis(1000 + 11L * containers));
     }
 
     static double millis(Runnable work) {

@@ -35,13 +35,18 @@ final class DockerCosts implements AutoCloseable {
             run("warm-up", PROTECTED);
             remove("warm-up");
         }
-        Costs.settle(size);
-        idleShare = Costs.idleShare(cluster.a);
-        costs.add("Docker: idle agent, % of a core", size, 100 * idleShare);
+        Costs.Idle idle = Costs.idle(cluster.a);
+        idleShare = idle.typical();
+        costs.add("Docker: idle agent, % of a core", size, 100 * idle.mean());
         Cost bridge = cycle("on Docker's bridge", true, _ -> "");
+        // Like a container on Warren, which also has an interface on `docker_gwbridge`.
+        cluster.a.machine().sh("docker network create one && docker network create two");
+        Cost twoBridges = cycle("on two bridges", true, _ -> "--network one --network two");
         Cost warren = cycle("on Warren", true, round -> round % 2 == 0 ? PROTECTED : PLAIN);
         Cost reused = cycle("with a reused name", false, _ -> PLAIN);
         cycle("with data", true, _ -> withData(started));
+        costs.add(
+                "Docker: run on two bridges, against one", size, twoBridges.wall() / bridge.wall());
         costs.add("Docker: run on Warren, against a bridge", size, warren.wall() / bridge.wall());
         costs.add(
                 "Docker: run with a reused name, against a bridge",

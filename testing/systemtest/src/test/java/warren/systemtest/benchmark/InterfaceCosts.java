@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Random;
 import java.util.stream.Stream;
 import warren.control.AgentClient;
@@ -22,7 +21,6 @@ import warren.linux.namespace.NetworkNamespace;
 import warren.systemtest.Dist;
 import warren.systemtest.WebPage;
 import warren.systemtest.benchmark.Costs.Cost;
-import warren.systemtest.explore.Pause;
 
 /// The commands, the API, the plugins, DNS, the metrics and the web view, on a node with many
 /// network namespaces. Half of them have an access rule, which the seed chooses.
@@ -31,21 +29,23 @@ final class InterfaceCosts implements AutoCloseable {
     private static final int CHANGES = 4;
     private static final int LOOKUPS = 1000;
 
-    /// Adds and removes a container with a plugin, and prints the time of adding in microseconds.
-    /// The arguments are the plugin, its input, and for netavark its two subcommands.
+    /// Adds a container with a plugin, prints the time of that in microseconds, and removes the
+    /// container if its name is `race`. The arguments are that name, the plugin, its input, and for
+    /// netavark its two subcommands.
     private static final String PLUGIN =
             """
             call() {
-              CNI_COMMAND=$1 CNI_CONTAINERID=race CNI_NETNS=/run/netns/race CNI_IFNAME=eth0 \\
-                CNI_PATH=$path PATH=$path:$PATH "$plugin" ${2:+"$2" /run/netns/race} <<<"$input" >/dev/null
+              CNI_COMMAND=$1 CNI_CONTAINERID=$name CNI_NETNS=/run/netns/$name CNI_IFNAME=eth0 \\
+                CNI_PATH=$path PATH=$path:$PATH "$plugin" ${2:+"$2" /run/netns/$name} <<<"$input" >/dev/null
             }
-            plugin=$0 input=$1 path=/opt/cni/bin:/usr/lib/cni:/usr/libexec/cni
-            ip netns add race
+            name=$0 plugin=$1 input=$2 path=/opt/cni/bin:/usr/lib/cni:/usr/libexec/cni
+            ip netns add $name
             start=${EPOCHREALTIME/./}
-            call ADD "${2:-}"
+            call ADD "${3:-}"
             echo $((${EPOCHREALTIME/./} - start))
-            call DEL "${3:-}"
-            ip netns delete race
+            [ $name = race ] || exit 0
+            call DEL "${4:-}"
+            ip netns delete $name
             """;
 
     /// A veth pair with masquerading and without a bridge, like ours.
@@ -90,10 +90,9 @@ final class InterfaceCosts implements AutoCloseable {
                             : "db, c%d:%d"
                                     .formatted(random.nextInt(size), 1 + random.nextInt(9000)));
         }
-        Costs.settle(size);
-        Pause.of(Duration.ofSeconds(10)); // new containers are inspected twice more
-        idleShare = Costs.idleShare(node);
-        costs.add("Idle agent, % of a core", size, 100 * idleShare);
+        Costs.Idle idle = Costs.idle(node);
+        idleShare = idle.typical();
+        costs.add("Idle agent, % of a core", size, 100 * idle.mean());
         costs.add("RSS, MiB", size, Samples.residentMebibytes(node));
         commands();
         changes();
@@ -111,25 +110,18 @@ final class InterfaceCosts implements AutoCloseable {
         Cost why = command("why", "c0", "db");
         assertTrue(
                 why.wall() - status.wall() <= 1000, "why takes over a second longer than status");
-        costs.add(
-                "API: status",
-                size,
-                Costs.measure(
-                        node,
-                        idleShare,
-                        ROUNDS,
-                        _ -> Costs.millis(() -> node.ask(AgentCalls::status))));
+        row("API: status", _ -> Costs.millis(() -> node.ask(AgentCalls::status)));
     }
 
     @CanIgnoreReturnValue
     private Cost command(String... words) throws IOException {
-        Cost cost =
-                Costs.measure(
-                        node,
-                        idleShare,
-                        ROUNDS,
-                        _ -> Costs.millis(() -> node.warren(words).orFail()));
-        costs.add("warren " + words[0], size, cost);
+        return row("warren " + words[0], _ -> Costs.millis(() -> node.warren(words).orFail()));
+    }
+
+    @CanIgnoreReturnValue
+    private Cost row(String title, Costs.Operation operation) throws IOException {
+        Cost cost = Costs.measure(node, idleShare, ROUNDS, operation);
+        costs.add(title, size, cost);
         return cost;
     }
 
@@ -144,12 +136,15 @@ final class InterfaceCosts implements AutoCloseable {
                     node.ask(agent -> agent.detach(new DetachRequest("extra")));
                     return millis;
                 });
-        change("CNI: ADD", _ -> plugin(node.machine(), "warren", CNI));
+        // The first CNI container of a node also adds routing rules, so one container stays.
+        plugin(node.machine(), "resident", "warren", CNI);
+        change("CNI: ADD", _ -> plugin(node.machine(), "race", "warren", CNI));
         change(
                 "netavark: setup",
                 _ ->
                         plugin(
                                 node.machine(),
+                                "race",
                                 "/usr/local/libexec/netavark/warren",
                                 NETAVARK,
                                 "setup",
@@ -159,7 +154,7 @@ final class InterfaceCosts implements AutoCloseable {
                 "CNI: ADD of the ptp plugin, ms",
                 size,
                 Costs.middleMean(
-                        Stream.generate(() -> plugin(reference, "ptp", PTP))
+                        Stream.generate(() -> plugin(reference, "race", "ptp", PTP))
                                 .limit(ROUNDS)
                                 .toList()));
     }
@@ -179,6 +174,7 @@ final class InterfaceCosts implements AutoCloseable {
                         }));
     }
 
+    @CanIgnoreReturnValue
     private static double plugin(Machine machine, String... arguments) {
         String[] line =
                 Stream.concat(Stream.of("bash", "-ec", PLUGIN), Stream.of(arguments))
@@ -190,28 +186,16 @@ final class InterfaceCosts implements AutoCloseable {
         var server = new InetSocketAddress("169.254.1.1", 53);
         try (NetworkNamespace client =
                 NetworkNamespace.open(node.machine().file("/run/netns/c0"))) {
-            costs.add(
-                    "DNS: " + LOOKUPS + " lookups",
-                    size,
-                    Costs.measure(
-                            node,
-                            idleShare,
-                            ROUNDS,
-                            _ ->
-                                    client.run(
-                                            () -> {
-                                                Stopwatch watch = new Stopwatch();
-                                                for (int i = 0; i < LOOKUPS; i++) {
-                                                    assertTrue(
-                                                            DnsProbe.address(
-                                                                            server,
-                                                                            "db.warren.internal",
-                                                                            Await.TIMEOUT)
-                                                                    .isPresent());
-                                                }
-                                                return 1000 * watch.seconds();
-                                            })));
+            row("DNS: " + LOOKUPS + " lookups", _ -> client.run(() -> lookUp(server)));
         }
+    }
+
+    private static double lookUp(InetSocketAddress server) throws IOException {
+        Stopwatch watch = new Stopwatch();
+        for (int i = 0; i < LOOKUPS; i++) {
+            assertTrue(DnsProbe.address(server, "db.warren.internal", Await.TIMEOUT).isPresent());
+        }
+        return 1000 * watch.seconds();
     }
 
     private void monitoring() throws IOException {
@@ -221,16 +205,9 @@ final class InterfaceCosts implements AutoCloseable {
         }
     }
 
-    private void fetch(String row, String target) throws IOException {
+    private void fetch(String title, String target) throws IOException {
         String curl = "LC_ALL=C curl -fsS --noproxy '*' -o /dev/null -w '%{time_total}' " + target;
-        costs.add(
-                row,
-                size,
-                Costs.measure(
-                        node,
-                        idleShare,
-                        ROUNDS,
-                        _ -> 1000 * Double.parseDouble(node.machine().sh(curl))));
+        row(title, _ -> 1000 * Double.parseDouble(node.machine().sh(curl)));
     }
 
     private void restart() {

@@ -51,7 +51,7 @@ final class SavedContainers {
         List<KnownNode> nodes = new ArrayList<>(saved.nodes());
         List<NamePage> pages = new ArrayList<>();
         Random random = new Random(1);
-        for (IpPrefix block : freeBlocks(saved.nodes(), count / PER_NODE)) {
+        for (IpPrefix block : freeBlocks(saved.nodes(), count / PER_NODE, 26)) {
             Identity identity = Identity.generate(random);
             NodeContent content =
                     AbsentMembers.content("10.200.0", nodes.size() + 2, random)
@@ -78,15 +78,16 @@ final class SavedContainers {
         Files.write(state.resolve("names"), NamesFile.encode(pages));
     }
 
-    private static List<IpPrefix> freeBlocks(List<KnownNode> nodes, int count) {
+    static List<IpPrefix> freeBlocks(List<KnownNode> nodes, int count, int length) {
         List<IpPrefix> taken =
                 nodes.stream()
                         .flatMap(it -> it.record().content().claims().stream())
                         .map(Claim::prefix)
                         .toList();
-        return IntStream.range(1, 190)
-                .mapToObj(i -> IpPrefix.parse("10.100." + i + ".0/26"))
-                .filter(it -> !taken.contains(it))
+        int first = (int) IpAddress.parse("10.100.1.0").low();
+        return IntStream.iterate(first, it -> it + (1 << (32 - length)))
+                .mapToObj(it -> new IpPrefix(IpAddress.v4(it), length))
+                .filter(it -> taken.stream().noneMatch(it::overlaps))
                 .limit(count)
                 .toList();
     }
