@@ -27,7 +27,6 @@ import warren.linux.netlink.PayloadWriter;
 
 /// Reads what the rules of one chain do.
 record ChainRules(Nftables nftables, NftChain chain) {
-
     boolean acceptsAllAfter(int leadingRules) throws IOException {
         PayloadWriter query =
                 head().string(NFTA_CHAIN_TABLE, chain.table())

@@ -16,7 +16,9 @@ public record NftChanges(Extent extent, Set<Place> places) {
     public enum Extent {
         /// Rules, sets and regular chains.
         CONTENT,
-        /// Tables, base chains and flowtables.
+        /// Tables, flowtables and new base chains. Recent kernels report the deletion of a base
+        /// chain
+        /// like that of a regular chain.
         STRUCTURE,
         /// Events were lost, so anything may have changed.
         UNKNOWN;
@@ -46,7 +48,7 @@ public record NftChanges(Extent extent, Set<Place> places) {
         return extent != Extent.UNKNOWN;
     }
 
-    /// Whether a table, a base chain or a flowtable may have changed.
+    /// Whether the changes may go beyond [Extent#CONTENT].
     public boolean isStructural() {
         return extent != Extent.CONTENT;
     }

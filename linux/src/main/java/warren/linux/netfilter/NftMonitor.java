@@ -36,7 +36,6 @@ import warren.linux.netlink.NetlinkSocket;
 /// Reports where each transaction has changed nftables, in the namespace of the thread that opens
 /// the monitor. The events wait in the socket until [#poll]. Not thread-safe.
 public final class NftMonitor implements AutoCloseable {
-
     /// Holds the events for refilling sets with some ten thousand elements.
     private static final int RECEIVE_BUFFER = 1 << 21;
 

@@ -52,7 +52,6 @@ import warren.linux.netlink.PayloadWriter;
 
 /// Accesses nftables in a network namespace, without the program `nft`. Thread-safe.
 public final class Nftables implements AutoCloseable {
-
     private final NetlinkSocket socket;
 
     private Nftables(NetlinkSocket socket) {

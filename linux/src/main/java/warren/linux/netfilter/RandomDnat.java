@@ -42,7 +42,6 @@ import warren.net.IpAddress;
 ///
 /// @param targets if there is none, nothing is translated
 public record RandomDnat(IpAddress address, List<IpAddress> targets) {
-
     /// The requests that append the rules to a chain of an `inet` table. In the syntax of `nft`,
     /// the rules for two targets are:
     ///

@@ -34,7 +34,6 @@ import warren.linux.netlink.PayloadWriter;
 /// Hashes what affects packet handling in one `inet` table: its flags, chains, rules and set
 /// elements, but not the values of counters or elements that expire. Single use.
 final class TableFingerprint {
-
     private static final byte[] COUNTER = "counter\0".getBytes(UTF_8);
     private static final byte[] EMPTY = {};
 

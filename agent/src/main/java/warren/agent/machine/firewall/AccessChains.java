@@ -114,9 +114,8 @@ final class AccessChains {
     }
 
     /// Closes the containers whose rule is pending. Every Docker container without the option
-    /// starts
-    /// that way, so the chain exists even while no rule is pending. A set lists the containers,
-    /// because `nft` takes 3 ms to add an element, but 18 ms to change a chain.
+    /// starts that way, so the chain exists even while no rule is pending. A set lists the
+    /// containers, because `nft` takes 3 ms to add an element, but 18 ms to change a chain.
     void addPending() {
         script.set(
                 PENDING_SET,
@@ -254,7 +253,8 @@ final class AccessChains {
             String field = family.match + " saddr ";
             if (hasSet) {
                 String set = "wr_from" + family.version + "_" + clients.key();
-                script.set(set, "typeof " + field.strip(), addresses.stream().map(family.address));
+                script.admittingSet(
+                        set, "typeof " + field.strip(), addresses.stream().map(family.address));
                 matches.add(field + "@" + set + " ");
             } else {
                 addresses.forEach(it -> matches.add(field + family.address.apply(it) + " "));

@@ -175,9 +175,16 @@ final class NftScript {
 
     /// @param type with its keyword, `type` or `typeof`
     void set(String name, String type, Stream<?> elements) {
-        SequencedSet<String> all =
-                elements.map(String::valueOf).collect(Collectors.toCollection(LinkedHashSet::new));
-        sets.put(name, new TableContent.Elements(type, all));
+        sets.put(name, new TableContent.Elements(type, texts(elements), false));
+    }
+
+    /// Like [#set], for a set whose elements only admit packets.
+    void admittingSet(String name, String type, Stream<?> elements) {
+        sets.put(name, new TableContent.Elements(type, texts(elements), true));
+    }
+
+    private static SequencedSet<String> texts(Stream<?> elements) {
+        return elements.map(String::valueOf).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     boolean hasSet(String name) {

@@ -67,8 +67,8 @@ final class NftTable implements AutoCloseable {
     /// The filters for which the table was last loaded.
     private HostFilters host = HostFilters.BOTH;
 
-    /// As of the last [#saveIfSettled].
-    private int polledGeneration;
+    /// Whether the table was updated since the last [#saveIfSettled].
+    private boolean isUnsettled;
 
     private boolean hasFlowtable;
 
@@ -151,7 +151,7 @@ final class NftTable implements AutoCloseable {
         if (wanted.equals(before.rules)) {
             return true;
         }
-        TableContent content = wanted.content(missing, host, Map.of());
+        TableContent content = wanted.content(missing, host, Map.of()).following(before.content);
         String script = content.changesFrom(before.content);
         if (script == null) {
             return false;
@@ -160,6 +160,7 @@ final class NftTable implements AutoCloseable {
             if (!script.isEmpty()) {
                 nft.load(script);
                 history.updated();
+                isUnsettled = true;
             }
         } catch (IOException e) { // loading the table reports the reason
             LOG.log(Level.DEBUG, "cannot update the ruleset reason={0}", e.getMessage());
@@ -170,12 +171,12 @@ final class NftTable implements AutoCloseable {
         return true;
     }
 
-    /// Like [#save], but waits while the table changes between the calls.
+    /// Like [#save], but does nothing if the table was updated since the last call.
     void saveIfSettled() {
-        if (polledGeneration == history.generation()) {
+        if (!isUnsettled) {
             save();
         }
-        polledGeneration = history.generation();
+        isUnsettled = false;
     }
 
     /// Saves the [LoadedRuleset] unless it is current. That reads the whole table, so an update

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,6 +9,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,8 +26,12 @@ record TableContent(
     private static final String TABLE = "inet " + NftRuleset.TABLE;
     private static final Pattern SET_REFERENCE = Pattern.compile("@(wr_\\w+)");
 
+    /// Ends the second name of a set; see [#following].
+    private static final String ALTERNATE = "_alt";
+
     /// @param type with its keyword, `type` or `typeof`
-    record Elements(String type, SequencedSet<String> all) {
+    /// @param onlyAdmits whether a lookup that misses an element can at worst drop a packet
+    record Elements(String type, SequencedSet<String> all, boolean onlyAdmits) {
         String declaration() {
             String content = all.isEmpty() ? "" : " elements = { " + String.join(", ", all) + " };";
             return "{ " + type + ";" + content + " }";
@@ -49,7 +56,7 @@ record TableContent(
             }
             SequencedSet<String> added = new LinkedHashSet<>(all);
             added.removeIf(loaded.all::contains);
-            return new Elements(type, added).add(name);
+            return new Elements(type, added, onlyAdmits).add(name);
         }
 
         /// After `flush set`, nft 0.9.8 crashes on a new set inside a table's braces.
@@ -59,7 +66,26 @@ record TableContent(
     }
 
     /// @param hook the type, hook and priority of a base chain; null for a regular chain
-    record Chain(@Nullable String hook, List<String> rules) {}
+    record Chain(@Nullable String hook, List<String> rules) {
+        private boolean uses(List<String> references) {
+            for (String reference : references) {
+                if (rules.stream().anyMatch(it -> it.contains(reference))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private Chain withAlternates(Set<String> sets) {
+            Function<MatchResult, String> reference =
+                    it -> it.group() + (sets.contains(it.group(1)) ? ALTERNATE : "");
+            return new Chain(
+                    hook,
+                    rules.stream()
+                            .map(it -> SET_REFERENCE.matcher(it).replaceAll(reference))
+                            .toList());
+        }
+    }
 
     /// The script that replaces the whole table, in one transaction.
     String replacement() {
@@ -85,6 +111,33 @@ record TableContent(
                     text.append("\t}\n");
                 });
         return text.append("}\n").toString();
+    }
+
+    /// This table with the names that its sets must have to replace the `loaded` table in place.
+    ///
+    /// Before Linux 6.17, a packet can miss an element of a set that is being flushed and filled
+    /// again, and so pass a rule that should drop it. A set that loses an element therefore
+    /// alternates between two names, because replacing the rules that use it is atomic. That would
+    /// cost too much for the clients of a name, which every protected container's chain may use.
+    TableContent following(TableContent loaded) {
+        SequencedMap<String, Elements> renamed = new LinkedHashMap<>();
+        Set<String> alternated = new HashSet<>();
+        sets.forEach(
+                (name, set) -> {
+                    boolean wasAlternate = loaded.sets.containsKey(name + ALTERNATE);
+                    Elements before = loaded.sets.get(wasAlternate ? name + ALTERNATE : name);
+                    boolean switches =
+                            before != null && !set.onlyAdmits && !set.all.containsAll(before.all);
+                    if (wasAlternate != switches) {
+                        alternated.add(name);
+                    }
+                    renamed.put(alternated.contains(name) ? name + ALTERNATE : name, set);
+                });
+        List<String> references = alternated.stream().map(it -> "@" + it).toList();
+        SequencedMap<String, Chain> adjusted = new LinkedHashMap<>(chains);
+        adjusted.replaceAll(
+                (_, chain) -> chain.uses(references) ? chain.withAlternates(alternated) : chain);
+        return new TableContent(counters, renamed, adjusted);
     }
 
     /// The script that turns the `loaded` table into this one, in one transaction. It is empty if

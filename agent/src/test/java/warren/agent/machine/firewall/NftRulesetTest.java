@@ -95,6 +95,26 @@ class NftRulesetTest {
         assertTrue(script.contains("10.100.9.9"), script);
     }
 
+    @Test
+    void onlyTheSetsOfClientsAreFlushed() {
+        TableContent loaded = content(Rulesets.withReplicas(9, 1));
+        for (int replicas = 8; replicas > 5; replicas--) {
+            TableContent wanted = content(Rulesets.withReplicas(replicas, 1));
+            TableContent next = wanted.following(loaded);
+            String script = next.changesFrom(loaded);
+            assertEquals(
+                    List.of("wr_from4", "wr_from6"),
+                    script.lines()
+                            .filter(it -> it.startsWith("flush set"))
+                            .map(it -> it.replaceAll(".* |_\\w{16}$", ""))
+                            .toList());
+            assertFalse(script.contains("flush chain inet warren wr_rule_wr" + 0x0a640500), script);
+            assertEquals(wanted.replacement(), next.replacement().replace("_alt", ""));
+            assertEquals("", wanted.following(next).changesFrom(next));
+            loaded = next;
+        }
+    }
+
     private static NftRuleset listedByAll(List<IpAddress> clients) {
         return Rulesets.withServers(20, 1, new Clients("prometheus", clients), List.of());
     }

@@ -178,7 +178,9 @@ class NftVersionsTest {
             nft.loadIn(updated, before.replacement());
             for (int step = 0; step < 25; step++) {
                 TableContent next =
-                        Rulesets.random(random).content(Set.of(), HostFilters.BOTH, Map.of());
+                        Rulesets.random(random)
+                                .content(Set.of(), HostFilters.BOTH, Map.of())
+                                .following(before);
                 nft.loadIn(updated, next.changesFrom(before));
                 nft.loadIn(loaded, next.replacement());
                 assertEquals(
