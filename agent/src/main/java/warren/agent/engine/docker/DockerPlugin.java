@@ -48,10 +48,10 @@ import warren.net.IpPrefix;
 final class DockerPlugin {
     private static final Logger LOG = System.getLogger(DockerPlugin.class.getName());
 
-    /// Docker describes each port that a container publishes, in some 200 bytes and 20 tokens.
+    /// Docker describes each port that a container publishes, in some 110 bytes and 20 tokens.
     static final int BODY_LIMIT = 16 << 20;
 
-    /// A request of many tiny objects would otherwise fill the heap.
+    /// A request of many tiny objects would otherwise fill the heap. The limit fits 80,000 ports.
     private static final JsonFactory REQUESTS =
             JsonFactory.builder()
                     .streamReadConstraints(

@@ -14,7 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 import warren.agent.machine.container.Lease;
 import warren.net.IpAddress;
@@ -23,7 +23,9 @@ import warren.net.IpAddress;
 ///
 /// Docker 29 names the container in the request. Older versions do not, but they hold the
 /// container's lock during the request. So a container that can be inspected meanwhile is not the
-/// requester. A wrong guess among the remaining containers only changes the requester's address.
+/// requester. A container that is stopping is locked too. Guessing wrong changes only the
+/// requester's
+/// address, unless another node admits that address, so such a lease gets the whole timeout.
 record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
     static final Duration INSPECT_TIMEOUT = Duration.ofMillis(200);
     private static final int MAX_INSPECTIONS = 32;
@@ -66,7 +68,7 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
     /// @param name the container's name; empty if Docker sent none
     List<IpAddress> match(String name, List<Lease> leases, Set<IpAddress> granted)
             throws IOException {
-        Map<String, State> owners = owners(name, leases);
+        Map<String, State> owners = owners(name, leases, granted::contains);
         List<IpAddress> possible = locked(owners, leases);
         return guess(owners, leases).stream()
                 .filter(it -> !granted.contains(it) || possible.equals(List.of(it)))
@@ -75,7 +77,7 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
 
     /// The previous addresses of the containers that the request may be from.
     List<IpAddress> starting(String name, List<Lease> leases) throws IOException {
-        return locked(owners(name, leases), leases);
+        return locked(owners(name, leases, _ -> true), leases);
     }
 
     private static List<IpAddress> locked(Map<String, State> owners, List<Lease> leases) {
@@ -85,53 +87,84 @@ record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
                 .toList();
     }
 
-    private Map<String, State> owners(String name, List<Lease> leases) throws IOException {
-        return name.isEmpty() ? probe(leases) : Map.of(name, State.LOCKED);
-    }
-
-    /// Inspects the owners of the newest leases. An owner counts as locked if its inspection times
-    /// out, or if the daemon answers [#LATER_REQUESTS] first. Both counts restart with each owner's
-    /// response, so that a busy daemon is not mistaken for a locked container.
-    private Map<String, State> probe(List<Lease> leases) throws IOException {
-        Map<String, State> owners = new HashMap<>();
-        leases.reversed().stream()
-                .map(Lease::owner)
-                .filter(owner -> !owner.isEmpty())
-                .limit(MAX_INSPECTIONS)
-                .forEach(owner -> owners.put(owner, State.LOCKED));
-        if (!owners.isEmpty()) {
-            owners.put(NO_CONTAINER, State.LOCKED);
+    /// Inspects the owners of the newest leases, unless Docker has named the requester.
+    ///
+    /// @param needsTimeout whether only the timeout may show that an address's owner is locked
+    private Map<String, State> owners(
+            String name, List<Lease> leases, Predicate<IpAddress> needsTimeout) throws IOException {
+        if (!name.isEmpty()) {
+            return Map.of(name, State.LOCKED);
         }
-        BlockingQueue<Map.Entry<String, State>> responses = new LinkedBlockingQueue<>();
-        for (String owner : owners.keySet()) {
-            background.execute(() -> responses.add(Map.entry(owner, inspect(owner))));
+        List<Lease> newest =
+                leases.reversed().stream()
+                        .filter(it -> !it.owner().isEmpty())
+                        .limit(MAX_INSPECTIONS)
+                        .toList();
+        if (newest.isEmpty()) {
+            return Map.of();
         }
-        Set<String> pending = new HashSet<>(owners.keySet());
+        Probe probe = new Probe();
+        probe.start(NO_CONTAINER, true);
+        newest.forEach(it -> probe.start(it.owner(), needsTimeout.test(it.address())));
         try {
-            for (int later = 0; !pending.isEmpty() && later < LATER_REQUESTS; ) {
-                Map.Entry<String, State> response =
-                        responses.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
-                if (response == null) {
-                    break;
-                }
-                boolean isFirst = pending.remove(response.getKey());
-                if (isFirst) {
-                    owners.put(response.getKey(), response.getValue());
-                }
-                later = isFirst ? 0 : later + 1;
-                if (response.equals(Map.entry(NO_CONTAINER, State.STOPPED)) && !pending.isEmpty()) {
-                    background.execute(
-                            () -> {
-                                LockSupport.parkNanos(REQUEST_PAUSE.toNanos());
-                                responses.add(Map.entry(NO_CONTAINER, inspect(NO_CONTAINER)));
-                            });
-                }
-            }
+            return probe.finish();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the agent is stopping");
         }
-        return owners;
+    }
+
+    /// Concurrent inspections. A container counts as locked if its inspection times out, or if the
+    /// daemon answers [#LATER_REQUESTS] first. Both counts restart with each container's response,
+    /// so that a busy daemon is not mistaken for a locked container.
+    private final class Probe {
+        private final BlockingQueue<Map.Entry<String, State>> responses =
+                new LinkedBlockingQueue<>();
+        private final Map<String, State> states = new HashMap<>();
+        private final Set<String> pending = new HashSet<>();
+
+        /// The pending containers that only the timeout may show to be locked.
+        private final Set<String> awaited = new HashSet<>();
+
+        void start(String container, boolean needsTimeout) {
+            if (needsTimeout) {
+                awaited.add(container);
+            }
+            if (pending.add(container)) {
+                states.put(container, State.LOCKED);
+                background.execute(() -> responses.add(Map.entry(container, inspect(container))));
+            }
+        }
+
+        Map<String, State> finish() throws InterruptedException {
+            while (!awaited.isEmpty()) {
+                if (!receive(timeout)) {
+                    return states;
+                }
+            }
+            int later = 0;
+            while (!pending.isEmpty() && later < LATER_REQUESTS) {
+                if (receive(REQUEST_PAUSE)) {
+                    later = 0;
+                } else {
+                    State _ = inspect(NO_CONTAINER);
+                    later++;
+                }
+            }
+            return states;
+        }
+
+        /// Returns false if no response arrives in time.
+        private boolean receive(Duration wait) throws InterruptedException {
+            Map.Entry<String, State> response =
+                    responses.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
+            if (response != null) {
+                states.put(response.getKey(), response.getValue());
+                pending.remove(response.getKey());
+                awaited.remove(response.getKey());
+            }
+            return response != null;
+        }
     }
 
     private State inspect(String container) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import warren.agent.machine.container.Lease;
@@ -86,6 +87,19 @@ class LeaseMatcherTest {
             } finally {
                 lock.release();
             }
+        }
+    }
+
+    /// Docker holds a stopping container's lock for a while after it has released the address.
+    @Test
+    @Timeout(30)
+    void theSlowOwnerOfAGrantedAddressIsNotTakenForTheRequester() throws IOException {
+        docker.onRequest = path -> LockSupport.parkNanos(path.contains("/web/") ? 300_000_000 : 0);
+        List<Lease> leases = List.of(new Lease(WEB, "web"));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var matcher = new LeaseMatcher(docker, threads, Duration.ofHours(1));
+            assertEquals(List.of(), matcher.match("", leases, Set.of(WEB)));
+            assertEquals(List.of(), matcher.starting("", leases));
         }
     }
 }
