@@ -22,7 +22,7 @@ final class RequestBodies implements Filter {
     /// More than an ordinary request has, which is therefore never refused.
     private static final int FREE_BYTES = 8 << 10;
 
-    /// In bytes. A request beyond the limit gets the status 413.
+    /// In bytes. A larger request gets the status 413, and one that does not fit now gets 503.
     final int limit;
 
     private final Semaphore available;
@@ -67,6 +67,6 @@ final class RequestBodies implements Filter {
 
     private static void refuse(RoutingResponse response) {
         var busy = RefusedException.of("the agent is handling other large requests", "try again");
-        JsonServer.send(response, 413, ErrorResponse.of(busy).json());
+        JsonServer.send(response, 503, ErrorResponse.of(busy).json());
     }
 }

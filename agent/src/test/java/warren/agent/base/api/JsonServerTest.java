@@ -76,7 +76,7 @@ final class JsonServerTest {
         Thread.ofVirtual().start(slow);
         entered.await();
         assertEquals(200, post("/", 100_000));
-        assertEquals(413, post("/", 400_000));
+        assertEquals(503, post("/", 400_000));
         assertEquals(200, post("/", 100));
         released.countDown();
         assertEquals(200, slow.get());

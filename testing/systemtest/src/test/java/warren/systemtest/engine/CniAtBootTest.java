@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.lab.Command;
 import warren.lab.Machine;
@@ -51,6 +52,20 @@ final class CniAtBootTest {
         host.export("CNI_COMMAND", command);
         int exit = host.run("sh", "-c", "timeout 20 perl \"$plugin\"").exit();
         assertEquals(command.equals("STATUS") ? 1 : 0, exit);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"413, 7, shorten the network configuration", "503, 11, try again"})
+    void aRefusedRemovalFails(String status, int code, String advice) {
+        host.write("/run/agent.pl", LATE_AGENT.replace("200", status).replace("sleep 1;", ""));
+        host.export("CNI_COMMAND", "DEL");
+        String script =
+                "perl /run/agent.pl >/dev/null 2>&1 & until grep -q ' 00010000 .*agent.sock' /proc/net/unix; do sleep 0.05; done; perl \"$plugin\"";
+        Command.Result result = host.run("timeout", "20", "sh", "-c", script);
+        assertEquals(1, result.exit());
+        assertTrue(
+                result.out().contains("\"code\":" + code + ",") && result.out().contains(advice),
+                result.out());
     }
 
     @Test
