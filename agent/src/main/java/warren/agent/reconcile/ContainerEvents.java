@@ -3,25 +3,17 @@ package warren.agent.reconcile;
 
 import java.net.InetAddress;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.SequencedSet;
-import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.kernel.HostNetwork;
-import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.machine.kernel.Snapshot;
 import warren.linux.route.Link;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
 
 /// Recognises the kernel events that every start and stop of a container causes, whether or not the
-/// container uses Warren, and decides which links a pass need not read again. Confined to the
-/// reconcile loop.
+/// container uses Warren. Confined to the reconcile loop.
 final class ContainerEvents {
     /// What an event concerns, and so which pass it needs.
     enum Concern {
@@ -35,54 +27,20 @@ final class ContainerEvents {
     /// The names of Warren's veth links.
     private static final Pattern OWN_NAME = Pattern.compile("w[rx].*");
 
-    /// Each pass reads up to this many container links again, because that costs little.
-    private static final int FEW_LINKS = 16;
-
-    /// An audit reads this fraction of the container links again, in turn.
-    private static final int AUDITS_PER_ROUND = 10;
-
-    /// Tests of a link's index for whether the last pass's findings about it still hold.
-    ///
-    /// @param hostEnd for its sysctls and tc filters, most of whose changes are events
-    /// @param bothEnds also for the container's MAC address, whose change is no event on the host
-    record Unchanged(IntPredicate hostEnd, IntPredicate bothEnds) {}
-
     /// By index, as of the last event or snapshot.
     private final Map<Integer, Link> links = new HashMap<>();
 
-    /// The container links that have had no event since a pass read them, the oldest reading first.
-    private final SequencedSet<Integer> verified = new LinkedHashSet<>();
+    private final LinkAudit audit;
 
-    private OptionalLong nextAuditNanos = OptionalLong.empty();
-
-    /// Starts again from the snapshot of a pass, which must then read all links that may have
-    /// changed.
-    Unchanged reset(Snapshot snapshot, long nowNanos) {
-        links.clear();
-        snapshot.links().forEach(it -> links.put(it.index(), it));
-        List<Integer> containers =
-                snapshot.links().stream()
-                        .filter(NodeNetwork::isContainerLink)
-                        .map(Link::index)
-                        .toList();
-        verified.retainAll(containers.size() > FEW_LINKS ? links.keySet() : Set.of());
-        boolean audits = nowNanos - nextAuditNanos.orElse(nowNanos) >= 0;
-        if (audits) {
-            nextAuditNanos = OptionalLong.of(nowNanos + PassSchedule.PERIOD_NANOS);
-            int share = Math.ceilDiv(containers.size(), AUDITS_PER_ROUND);
-            for (int i = 0; i < share && !verified.isEmpty(); i++) {
-                verified.removeFirst();
-            }
-        }
-        IntPredicate unchanged = Set.copyOf(verified)::contains;
-        verified.addAll(containers);
-        return new Unchanged(unchanged, audits ? _ -> false : unchanged);
+    /// @param audit learns which links have changed
+    ContainerEvents(LinkAudit audit) {
+        this.audit = audit;
     }
 
-    /// When a pass must next look for changes that cause no event. Passes before that time do not
-    /// postpone it. Valid after the first [#reset].
-    long auditNanos() {
-        return nextAuditNanos.orElseThrow();
+    /// Starts again from a new snapshot.
+    void reset(Snapshot snapshot) {
+        links.clear();
+        snapshot.links().forEach(it -> links.put(it.index(), it));
     }
 
     Concern accept(NetworkEvent event) {
@@ -102,7 +60,7 @@ final class ContainerEvents {
             case NetworkEvent.NeighbourRemoved(var it) -> of(it.link(), it.address());
             case NetworkEvent.SettingsChanged(int index) -> ofSettings(index);
             case NetworkEvent.Resync _ -> {
-                verified.clear();
+                audit.allChanged();
                 yield Concern.HOST;
             }
             default -> Concern.HOST;
@@ -139,7 +97,7 @@ final class ContainerEvents {
     private Concern ofSettings(int index) {
         Link link = links.get(index);
         if (index <= 0) {
-            verified.clear();
+            audit.allChanged();
             return Concern.ROUTINE;
         }
         return link == null || of(link, true) == Concern.NOTHING
@@ -149,7 +107,7 @@ final class ContainerEvents {
 
     /// @param isHarmless whether the change cannot matter on the link of another engine's container
     private Concern of(Link link, boolean isHarmless) {
-        verified.remove(link.index());
+        audit.changed(link.index());
         if (!"veth".equals(link.kind())) {
             return Concern.HOST;
         }

@@ -117,7 +117,7 @@ final class FailClosedStep {
     /// Attaches the filters to all of Warren's links. Call it before new links come up, because a
     /// running link drops what it sends while the kernel adds a qdisc.
     ///
-    /// @param quiet see [ContainerEvents.Unchanged#hostEnd]
+    /// @param quiet see [LinkAudit.Unchanged#hostEnd]
     void apply(NetworkMap map, Snapshot snapshot, Link tunnel, IntPredicate quiet) {
         egressOpen = netfilter.hasFlowtable();
         Filters earlier = attached;

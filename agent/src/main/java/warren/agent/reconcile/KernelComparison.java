@@ -21,7 +21,7 @@ final class KernelComparison {
     /// The settings that the last comparison has found in place, or has skipped.
     private Set<Change.Set> verified = Set.of();
 
-    /// @param unchanged see [ContainerEvents.Unchanged#hostEnd]
+    /// @param unchanged see [LinkAudit.Unchanged#hostEnd]
     List<Change> changes(
             DesiredState desired, Snapshot actual, IntPredicate unchanged, Kernel kernel)
             throws IOException {

@@ -40,7 +40,7 @@ public final class KernelStep {
     private static final Logger LOG = System.getLogger(KernelStep.class.getName());
 
     /// @param snapshot the state before the changes of [#apply]
-    /// @param quiet see [ContainerEvents.Unchanged#bothEnds]
+    /// @param quiet see [LinkAudit.Unchanged#bothEnds]
     record Links(Snapshot snapshot, IntPredicate quiet) {}
 
     private final Kernel kernel;
@@ -48,7 +48,8 @@ public final class KernelStep {
     private final FailClosedStep failClosed;
     private final KernelComparison comparison = new KernelComparison();
 
-    private final ContainerEvents containerEvents = new ContainerEvents();
+    private final LinkAudit audit = new LinkAudit();
+    private final ContainerEvents containerEvents = new ContainerEvents(audit);
 
     // As of the last [#apply].
     private @Nullable NodeNetwork network;
@@ -85,9 +86,9 @@ public final class KernelStep {
                 : concern;
     }
 
-    /// See [ContainerEvents#auditNanos].
+    /// See [LinkAudit#dueNanos].
     long auditNanos() {
-        return containerEvents.auditNanos();
+        return audit.dueNanos();
     }
 
     /// Whether the map differs from the applied one in more than its containers.
@@ -103,7 +104,6 @@ public final class KernelStep {
     /// @param tunnel the index of the tunnel's interface
     Links apply(NetworkMap map, Snapshot snapshot, int tunnel, long nowNanos, List<Diagnosis> found)
             throws IOException {
-
         Link link = snapshot.link(tunnel);
         if (link == null) {
             throw new IOException("the tunnel's interface has just gone");
@@ -112,7 +112,8 @@ public final class KernelStep {
         bridge = map.local().containers().isEmpty() ? null : DockerBridge.find(snapshot);
         isolatedPorts.retainAll(
                 snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
-        ContainerEvents.Unchanged unchanged = containerEvents.reset(snapshot, nowNanos);
+        containerEvents.reset(snapshot);
+        LinkAudit.Unchanged unchanged = audit.start(snapshot, nowNanos);
         snapshot.links().forEach(each -> isolate(each, found));
         failClosed.apply(map, snapshot, link, unchanged.hostEnd());
         NodeNetwork current = network(map, link, snapshot);

@@ -299,7 +299,7 @@ public final class Pass {
                 || gateway.isWaiting();
     }
 
-    /// See [ContainerEvents#auditNanos].
+    /// See [LinkAudit#dueNanos].
     long auditNanos() {
         return routes.auditNanos();
     }

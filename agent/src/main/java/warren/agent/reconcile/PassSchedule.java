@@ -7,8 +7,9 @@ import warren.agent.machine.host.Deadlines;
 /// Decides when the next pass and the next observation of the peers are due. Time is a parameter.
 /// Confined to the reconcile loop.
 final class PassSchedule {
-    /// How late a change is repaired whose event was lost, or never sent, as for a setting in
-    /// `/proc/sys`. A full pass over 49 peers costs some 10 ms: most of what an idle agent does.
+    /// How late a change is repaired that causes no event, such as a setting in `/proc/sys`; see
+    /// [LinkAudit] for those of containers. A full pass over 49 peers costs some 10 ms: most of
+    /// what an idle agent does.
     static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /// The period of observations, and of full passes while something is pending.

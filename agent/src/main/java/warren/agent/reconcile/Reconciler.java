@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
@@ -66,6 +67,9 @@ public final class Reconciler implements ReconcileLoop {
     private final GrantExchange grants;
     private final ContainerStep containers;
 
+    /// Whether the loop's queue had no room for a kernel event.
+    private final AtomicBoolean eventsLost = new AtomicBoolean();
+
     /// Whether grants have changed since the timer last ran.
     private boolean grantsChanged;
 
@@ -110,13 +114,16 @@ public final class Reconciler implements ReconcileLoop {
 
     /// Requests a full pass if the event needs one. Called from any thread.
     public void kernelChanged(NetworkEvent event) {
-        loop.offer(
-                () -> {
-                    Concern concern = pass.kernelChanged(event);
-                    if (concern != Concern.NOTHING) {
-                        scheduleFullPass(concern == Concern.ROUTINE);
-                    }
-                });
+        if (!loop.offer(() -> handle(event))) {
+            eventsLost.set(true);
+        }
+    }
+
+    private void handle(NetworkEvent event) {
+        Concern concern = pass.kernelChanged(event);
+        if (concern != Concern.NOTHING) {
+            scheduleFullPass(concern == Concern.ROUTINE);
+        }
     }
 
     /// Takes a datagram from another agent. Called from any thread.
@@ -244,6 +251,9 @@ public final class Reconciler implements ReconcileLoop {
     }
 
     private long onTimer(long nowNanos) throws IOException {
+        if (eventsLost.getAndSet(false)) {
+            handle(NetworkEvent.Resync.OVERFLOW);
+        }
         containers.pollNames(nowNanos);
         if (grantsChanged || !filter.isRulesetLoaded()) {
             grantsChanged = false;

@@ -24,7 +24,7 @@ class ContainerEventsTest {
     private static final Link UPLINK = link(2, "eth0", null, true);
     private static final Link BRIDGE = link(3, "docker0", "bridge", false);
     private static final List<Link> CONTAINERS =
-            IntStream.range(100, 150)
+            IntStream.range(100, 300)
                     .mapToObj(
                             it ->
                                     new Link(
@@ -43,7 +43,8 @@ class ContainerEventsTest {
     private static final Link OWN = CONTAINERS.getLast();
     private static final Link FOREIGN = link(5, "veth1a2b3c", "veth", true);
 
-    private final ContainerEvents events = new ContainerEvents();
+    private final LinkAudit audit = new LinkAudit();
+    private final ContainerEvents events = new ContainerEvents(audit);
 
     private static Link link(int index, String name, String kind, boolean carrier) {
         return new Link(index, name, kind, 1500, true, carrier, null, null, 0, 0, -1);
@@ -55,11 +56,11 @@ class ContainerEventsTest {
     }
 
     @CanIgnoreReturnValue
-    private ContainerEvents.Unchanged resetAt(int seconds) {
+    private LinkAudit.Unchanged resetAt(int seconds) {
         List<Link> links = Stream.concat(Stream.of(UPLINK, BRIDGE), CONTAINERS.stream()).toList();
-        return events.reset(
-                new Snapshot(links, List.of(), List.of(), List.of(), List.of()),
-                SECONDS.toNanos(seconds));
+        var snapshot = new Snapshot(links, List.of(), List.of(), List.of(), List.of());
+        events.reset(snapshot);
+        return audit.start(snapshot, SECONDS.toNanos(seconds));
     }
 
     private static List<Link> changed(IntPredicate unchanged) {
@@ -69,13 +70,13 @@ class ContainerEventsTest {
     @Test
     void auditsReadEveryLinkInTurnHoweverManyPassesRunBetweenThem() {
         resetAt(0);
-        for (int audit = 0; audit < 10; audit++) {
-            assertEquals(List.of(), changed(resetAt(30 * audit + 24).bothEnds()));
-            assertEquals(SECONDS.toNanos(30 * audit + 30), events.auditNanos());
-            ContainerEvents.Unchanged unchanged = resetAt(30 * audit + 30);
+        for (int round = 0; round < 10; round++) {
+            assertEquals(List.of(), changed(resetAt(30 * round + 24).bothEnds()));
+            assertEquals(SECONDS.toNanos(30 * round + 30), audit.dueNanos());
+            LinkAudit.Unchanged unchanged = resetAt(30 * round + 30);
             assertEquals(CONTAINERS, changed(unchanged.bothEnds()));
             assertEquals(
-                    CONTAINERS.subList(5 * audit, 5 * audit + 5), changed(unchanged.hostEnd()));
+                    CONTAINERS.subList(20 * round, 20 * round + 20), changed(unchanged.hostEnd()));
         }
     }
 

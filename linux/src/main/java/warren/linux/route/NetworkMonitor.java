@@ -110,7 +110,9 @@ public final class NetworkMonitor implements AutoCloseable {
     }
 
     /// Discards the waiting events, and returns whether there were any. The kernel queues an event
-    /// before the call that makes the change returns. Use either this method or [#receive].
+    /// before the call that makes the change returns, except for a new IPv6 address. The alias of a
+    /// link that is down, and routes that go with their next hop, cause no event. Use either this
+    /// method or [#receive].
     public boolean hasChanged() {
         return socket.dropWaiting();
     }

@@ -138,7 +138,8 @@ public final class NetlinkKernel implements Kernel {
     }
 
     @Override
-    public void apply(Change change) throws IOException {
+    public synchronized void apply(Change change) throws IOException {
+        last.clear(); // not every change is an event
         switch (change) {
             case Change.AddLink(var link) -> rtnetlink.linkAdd(link);
             case Change.SetLink(var link, var settings) -> rtnetlink.linkSet(link, settings);
