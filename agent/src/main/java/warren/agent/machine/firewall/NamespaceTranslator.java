@@ -13,7 +13,6 @@ import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.SandboxPaths;
-import warren.agent.machine.kernel.Change;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.linux.conntrack.Connection;
 import warren.linux.conntrack.ConnectionTable;
@@ -107,10 +106,8 @@ public final class NamespaceTranslator implements AddressTranslator {
             if (installs || update.change() == Change.REPLICAS) {
                 rules.setReplicas(nftables);
             }
-            if (installs || update.change() == Change.NONE) {
-                addRoutes(update.translations(), namespace);
-            }
         }
+        addRoutes(update.translations(), namespace);
     }
 
     /// A container on an internal network has no default route.

@@ -45,6 +45,9 @@ public final class StableAddresses implements AutoCloseable {
     /// How many clients one run updates unasked, so that a query waits for no more than these.
     private static final int BATCH = 24;
 
+    /// How long the results of earlier batches wait for the remaining batches.
+    private static final long PUBLISH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private record Query(
             List<IpAddress> client, String name, CompletableFuture<IpAddress> result) {}
 
@@ -74,6 +77,7 @@ public final class StableAddresses implements AutoCloseable {
 
     private @Nullable NetworkMap lastMap;
     private boolean unpublished;
+    private long publishedNanos;
     private long lastRunNanos;
     private volatile List<Diagnosis> problems = List.of();
 
@@ -85,6 +89,7 @@ public final class StableAddresses implements AutoCloseable {
         this.file = new StableFile(RuntimeBackup.in(runDirectory).directory());
         this.startNanos = host.nanoTime();
         this.lastRunNanos = startNanos;
+        this.publishedNanos = startNanos;
         this.loop = host.loop("stable", this::run);
     }
 
@@ -178,8 +183,10 @@ public final class StableAddresses implements AutoCloseable {
         try {
             boolean updated = update(now, changed, asked.keySet(), nowNanos);
             unpublished |= changed || updated;
-            if (unpublished && (waiting.isEmpty() || !asked.isEmpty())) {
+            boolean isLate = nowNanos - publishedNanos >= PUBLISH_NANOS;
+            if (unpublished && (waiting.isEmpty() || !asked.isEmpty() || isLate)) {
                 unpublished = false;
+                publishedNanos = nowNanos;
                 publish();
             }
             file.flush(nowNanos);

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.firewall.AddressTranslator;
-import warren.agent.machine.kernel.Change;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
 
