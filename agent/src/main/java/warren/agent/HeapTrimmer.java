@@ -16,9 +16,8 @@ final class HeapTrimmer {
     private final Runnable collect;
     private long trimmedSize;
 
-    /// A busy agent regrows its heap at once, and each collection takes some 50 ms. The clock
-    /// counts
-    /// the calls of [#trim].
+    /// A busy agent regrows its heap at once, and each collection takes some 50 ms. The bucket's
+    /// clock counts the calls of [#trim].
     private final TokenBucket collections = new TokenBucket(4, 10);
 
     private long calls;

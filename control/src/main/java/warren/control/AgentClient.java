@@ -53,7 +53,6 @@ public final class AgentClient {
 
     private byte[] exchange(String method, String path, byte[] body, Duration limit)
             throws IOException {
-
         try (UnixHttp http = connect(limit)) {
             UnixHttp.Response response = http.send(method, path, body);
             byte[] answer = response.body().readNBytes(LIMIT + 1);

@@ -2,6 +2,8 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import warren.agent.machine.container.Readiness;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
 import warren.control.NetworkRequest;
+import warren.control.RefusedException;
 import warren.control.Routes;
 
 @ExtendWith(FastCurves.class)
@@ -102,5 +105,22 @@ class ContainerListTest {
                                         it.address(),
                                         it.state()))
                 .toList();
+    }
+
+    @Test
+    void aPathThatNoFileCanHaveIsRefused(@TempDir(factory = Agents.InMemory.class) Path directory)
+            throws IOException {
+        try (Agents agents = new Agents(directory, 1)) {
+            Agents.Agent a = agents.init("a");
+            for (String path : List.of("/run/netns/\ud800", "/run/netns/\0")) {
+                var request = new AttachRequest("db", path, null, null);
+                String message =
+                        assertThrows(
+                                        RefusedException.class,
+                                        () -> a.daemon().call(Routes.ATTACH, request))
+                                .getMessage();
+                assertTrue(message.startsWith("not the path of a network namespace"), message);
+            }
+        }
     }
 }

@@ -48,10 +48,11 @@ final class NameExchange {
 
     private final DecodedNames decoded = new DecodedNames();
 
-    /// The nodes whose last further page found no room.
+    /// The nodes for one of whose pages there was no room, until there is room again.
     private final Set<NodeId> partial = new HashSet<>();
 
-    /// An upper bound on the number of stored pages.
+    /// An upper bound on the number of stored pages that have names. A node empties its pages, but
+    /// never removes them.
     private int pages;
 
     NameExchange(
@@ -80,7 +81,7 @@ final class NameExchange {
 
     /// The names of all other nodes that have some.
     ClusterNames all() {
-        partial.removeIf(it -> roster.get(it) == null);
+        partial.removeIf(it -> pages < GossipLayout.MAX_PAGES || roster.get(it) == null);
         return decoded.read(roster.all(), partial);
     }
 
@@ -98,7 +99,7 @@ final class NameExchange {
             MemberEntry entry = page.node().equals(self.id) ? self : roster.get(page.node());
             if (entry == self) {
                 own.restore(page);
-            } else if (entry != null && makeRoomFor(entry)) {
+            } else if (entry != null && makeRoomFor(entry, page)) {
                 store(entry, page);
             }
         }
@@ -219,7 +220,7 @@ final class NameExchange {
         if (entry == self) { // signed before a restart
             own.supersede(page);
             signSoon(nowNanos);
-        } else if (page(entry, page.number()) != null || makeRoomFor(entry)) {
+        } else if (makeRoomFor(entry, page)) {
             store(entry, page);
             if (pending.remove(new PageId(page.node(), page.number())) != null || pushed) {
                 spread(entry, List.of(page), nowNanos);
@@ -256,16 +257,24 @@ final class NameExchange {
     private void store(MemberEntry entry, NamePage page) {
         List<NamePage> next = new ArrayList<>(entry.names);
         next.removeIf(held -> held.number() == page.number());
-        pages += 1 + next.size() - entry.names.size();
         next.add(page);
+        pages += usedPages(next) - usedPages(entry.names);
         entry.names = List.copyOf(next);
         tree.changed(entry.id);
         context.outbox().on(new GossipEvent.NamesChanged(entry.id));
     }
 
-    private boolean makeRoomFor(MemberEntry entry) {
+    private static int usedPages(List<NamePage> all) {
+        return (int) all.stream().filter(it -> it.size() > 0).count();
+    }
+
+    private boolean makeRoomFor(MemberEntry entry, NamePage page) {
+        NamePage held = page(entry, page.number());
+        if (page.size() == 0 || (held != null && held.size() > 0)) {
+            return true;
+        }
         boolean hasRoom = makeRoom();
-        if (hasRoom ? partial.remove(entry.id) : partial.add(entry.id)) {
+        if (!hasRoom && partial.add(entry.id)) {
             context.outbox().on(new GossipEvent.NamesChanged(entry.id));
         }
         return hasRoom;
@@ -283,7 +292,7 @@ final class NameExchange {
                 entry.names = List.of();
                 tree.changed(entry.id);
             }
-            pages += entry.names.size();
+            pages += usedPages(entry.names);
         }
         return pages < GossipLayout.MAX_PAGES;
     }

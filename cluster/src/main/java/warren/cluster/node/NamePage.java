@@ -134,6 +134,11 @@ public final class NamePage {
         return sequence;
     }
 
+    /// The number of signed bytes.
+    public int length() {
+        return bytes.length;
+    }
+
     /// The number of names.
     public int size() {
         return size;

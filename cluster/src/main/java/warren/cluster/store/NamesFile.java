@@ -15,7 +15,8 @@ public final class NamesFile {
     private NamesFile() {}
 
     public static byte[] encode(List<NamePage> pages) {
-        WireWriter body = new WireWriter(pages.size() * (Short.BYTES + NamePage.MAX_LENGTH));
+        WireWriter body =
+                new WireWriter(pages.stream().mapToInt(it -> Short.BYTES + it.length()).sum());
         for (NamePage page : pages) {
             byte[] bytes = page.toBytes();
             body.u16(bytes.length).put(bytes);

@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import warren.cluster.node.AbsentMembers;
 import warren.cluster.node.ClusterNames;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
+import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 import warren.net.IpAddress;
@@ -74,5 +77,36 @@ final class DecodedNamesTest {
         ClusterNames after = decoded.read(List.of(same, changed), Set.of());
         assertSame(before.byNode().get(same.id), after.byNode().get(same.id));
         assertEquals(PAGE, after.byNode().get(changed.id));
+    }
+
+    @Test
+    void aNodeWhosePageFindsNoRoomIsReportedUntilAnotherNodeEmptiesAPage() {
+        MemoryCluster cluster = new MemoryCluster(1);
+        Gossip gossip = cluster.boot().gossip();
+        List<Identity> nodes =
+                Stream.generate(() -> Identity.generate(random))
+                        .limit(GossipLayout.MAX_PAGES / NamePage.MAX_PAGES + 1)
+                        .toList();
+        for (Identity node : nodes) {
+            NodeRecord record =
+                    NodeRecord.sign(
+                            AbsentMembers.content("10.200.0", 1, random), node, Nodes.CLUSTER);
+            gossip.learn(List.of(new KnownNode(record, MemberState.ALIVE, 1)), cluster.now());
+            gossip.restoreNames(
+                    IntStream.range(0, NamePage.MAX_PAGES)
+                            .mapToObj(it -> page(it, 1, node))
+                            .toList());
+        }
+        NodeId last = nodes.getLast().key().id();
+        assertEquals(Set.of(last), gossip.names().incomplete());
+
+        gossip.restoreNames(List.of(page(0, 0, nodes.getFirst()), page(0, 1, nodes.getLast())));
+        assertEquals(PAGE.subList(0, 1), gossip.names().byNode().get(last));
+        gossip.restoreNames(List.of(page(1, 0, nodes.getFirst())));
+        assertEquals(Set.of(), gossip.names().incomplete());
+    }
+
+    private static NamePage page(int number, int names, Identity node) {
+        return NamePage.sign(number, 1, PAGE.subList(0, names), node, Nodes.CLUSTER);
     }
 }

@@ -74,7 +74,7 @@ public final class AccessControl {
         this.held = new HeldGrants(file.in(backup.directory(), HELD));
     }
 
-    /// What the ruleset for this map has to admit. Changes nothing.
+    /// What the ruleset for this map has to admit. Changes no grant.
     public Admissions plan(NetworkMap map, ServiceDirectory services) {
         OverlayNetwork overlay = map.cluster().network();
         LocalClients here = localClients(map);

@@ -73,6 +73,11 @@ final class AccessFindings {
         if (!closed.isEmpty()) {
             found.add(overLimit(closed));
         }
+        if (!access.issued.refused().isEmpty()) {
+            found.add(
+                    tooManyGrants(
+                            access.issued.refused().stream().map(map::name).sorted().toList()));
+        }
         List<IpAddress> quarantined = access.inForce().filters().quarantined();
         for (var holder : survey.stale().entrySet()) {
             holder.getValue().stream()
@@ -127,6 +132,19 @@ final class AccessFindings {
                                 .formatted(Admissions.LIMIT))
                 .fix(
                         "list fewer names in the rules, or move some protected containers to another node");
+    }
+
+    /// @param holders the nodes with the rules
+    static Diagnosis tooManyGrants(List<String> holders) {
+        return ProblemCode.RULE_INCOMPLETE
+                .of(
+                        "access rules on "
+                                + NameList.of(holders, NAMES_SHOWN)
+                                + " refuse some of this node's containers")
+                .because(
+                        "a node confirms at most %d pairs of a container's name and a node that admits it"
+                                .formatted(IssuedGrants.MAX_GRANTS))
+                .fix("move some of the listed containers to another node");
     }
 
     static Diagnosis namesNode(Client client, Map<Client, Set<String>> targets) {

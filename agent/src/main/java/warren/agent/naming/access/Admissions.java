@@ -127,7 +127,10 @@ public record Admissions(
             Map<Client, List<NamedAddress>> clients,
             ServiceDirectory services) {
         return new Clients(
-                selector.toString(),
+                selector
+                        + (selector.project() == null
+                                ? " unknown"
+                                : ""), // a project can be called "null"
                 selector.candidates().stream()
                         .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
                         .filter(selector.filter(services, false))

@@ -23,14 +23,16 @@ final class IssuedGrants {
     /// are kept. Ephemeral nodes would make them pile up without this limit.
     static final int MAX_DROPPED_HOLDERS = 1024;
 
-    /// The limit for all holders together, which keeps other nodes from filling the heap. A holder
-    /// reports a client that gets no grant.
+    /// The limit for all holders together, which keeps other nodes from filling the heap.
     static final int MAX_GRANTS = 100_000;
 
     private final StateFile<Map<NodeId, Set<NamedAddress>>> file;
     private final RandomGenerator random;
     private final Map<NodeId, Long> tokens = new HashMap<>();
     private Map<NodeId, Set<NamedAddress>> byHolder;
+
+    /// The holders whose last request went beyond [#MAX_GRANTS].
+    private final Set<NodeId> refused = new TreeSet<>();
 
     /// The holders that the member table has dropped, the earliest first.
     private final SequencedSet<NodeId> droppedHolders = new LinkedHashSet<>();
@@ -55,6 +57,9 @@ final class IssuedGrants {
         int ofOthers = byHolder.values().stream().mapToInt(Set::size).sum() - held.size();
         if (ofOthers + granted.size() > MAX_GRANTS) {
             granted.retainAll(held);
+            refused.add(holder);
+        } else {
+            refused.remove(holder);
         }
         Set<NamedAddress> kept = new HashSet<>(request.inUse());
         kept.retainAll(held);
@@ -68,6 +73,10 @@ final class IssuedGrants {
         }
         tokens.put(holder, token + 1);
         return new GrantMessage.Granted(request.number(), token + 1, granted);
+    }
+
+    Set<NodeId> refused() {
+        return Set.copyOf(refused);
     }
 
     /// The grants whose address no longer has their name, by holder.
@@ -95,6 +104,7 @@ final class IssuedGrants {
         byHolder = new TreeMap<>(byHolder);
         byHolder.keySet().removeIf(gone);
         tokens.keySet().removeIf(gone.or(unknown));
+        refused.removeIf(gone.or(unknown));
         droppedHolders.removeIf(unknown.negate());
         byHolder.keySet().stream().filter(unknown).forEach(droppedHolders::add);
         while (droppedHolders.size() > MAX_DROPPED_HOLDERS) {

@@ -37,10 +37,10 @@ final class NameProblems {
     /// @param nodes those whose names are left out
     static Diagnosis tooManyInCluster(List<String> nodes) {
         return ProblemCode.DNS_FAILED
-                .of("this node cannot resolve the containers of " + NameList.of(nodes, 3))
+                .of("this node lacks container names of " + NameList.of(nodes, 3))
                 .because(
                         "a cluster may have %d names, or 16 MiB of them"
                                 .formatted(ClusterNames.LIMIT))
-                .fix("use fewer or shorter names and aliases, first on those nodes");
+                .fix("use fewer or shorter names and aliases on the nodes with the most");
     }
 }

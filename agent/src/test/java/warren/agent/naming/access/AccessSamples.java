@@ -25,6 +25,7 @@ public final class AccessSamples {
                         "job", new NamedAddress("web", IpAddress.parse("10.100.0.2")), "host-b"),
                 AccessFindings.unconfirmed(refusal, "host-b"),
                 AccessFindings.namesNode(node, targets),
+                AccessFindings.tooManyGrants(List.of("host-b")),
                 AccessFindings.overLimit(List.of("db")));
     }
 }

@@ -94,7 +94,9 @@ class GrantProtocolTest {
         more.add(new NamedAddress("db", IpAddress.v4(100)));
 
         assertEquals(hundred, request(hundred));
+        assertEquals(Set.of(), issuer.refused());
         assertEquals(hundred, request(more));
+        assertEquals(Set.of(HOLDER), issuer.refused());
     }
 
     private Set<NamedAddress> request(Set<NamedAddress> wanted) throws IOException {

@@ -39,13 +39,12 @@ import warren.systemtest.Dist;
 import warren.systemtest.explore.Pause;
 
 /// `./dev bench limits`: a node at the limits of what other nodes and its own containers can make
-/// it
-/// hold. The agent exits if its heap does not suffice.
+/// it hold. The agent exits if its heap does not suffice.
 @Tag("root")
 @Timeout(3600)
 final class LimitsBenchmark {
-    /// With all pages of each, these nodes fill the room that gossip has for names.
-    private static final int FULL_NODES = 512;
+    /// With all pages of each, these nodes just exceed the room that gossip has for names.
+    private static final int FULL_NODES = 513;
 
     private static final int RULE_ENTRIES = 64;
 
@@ -93,9 +92,7 @@ final class LimitsBenchmark {
             Pause.of(Duration.ofSeconds(12)); // until the names have been saved
             String status = node.warren("status").orFail().out();
             assertEquals(
-                    what.equals("short names"),
-                    status.contains("cannot resolve the containers of"),
-                    status);
+                    members == FULL_NODES, status.contains("lacks container names of"), status);
             costs.add(row + "RSS, MiB", members, Samples.residentMebibytes(node));
         }
     }
