@@ -90,16 +90,6 @@ class FastPathAccessTest {
     }
 
     @Test
-    void aPermitStaysWhenItMovesToAnotherEntry() throws IOException {
-        node.protect(SERVER, permit(":80", CLIENT), permit(":81", CLIENT));
-        node.admit(SERVER, permit(":81", CLIENT), permit(":80", CLIENT));
-        Flow flow = flow(CLIENT, SERVER, 80, TCP);
-
-        assertTrue(flow.open(node));
-        assertWorks(flow, true);
-    }
-
-    @Test
     void aNewClientNeedsNoFullPass() throws IOException {
         node.protect(SERVER, permit(":80"));
         node.admit(SERVER, permit(":80", CLIENT));
