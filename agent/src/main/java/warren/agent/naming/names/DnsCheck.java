@@ -103,14 +103,15 @@ record DnsCheck(DnsListeners listeners) {
         return unresolved(container, name, tcp)
                 .because("another server responds instead of the agent")
                 .fix(
-                        "wait 30 s for the agent to restore the container's nftables table warren_dns");
+                        "wait a minute for the agent to restore the container's nftables table warren_dns");
     }
 
     static Diagnosis noResponse(String container, String name, boolean tcp, String reason) {
         return unresolved(container, name, tcp)
                 .because("the query failed: " + reason)
                 .fix(
-                        "make the container's firewall allow loopback traffic and keep the nftables table warren_dns")
+                        "if a program has flushed nftables in the container, wait a minute for the agent to restore the table warren_dns")
+                .fix("make the container's firewall allow loopback traffic")
                 .fix("restore the container's routes");
     }
 

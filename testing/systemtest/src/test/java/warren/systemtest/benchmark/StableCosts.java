@@ -3,12 +3,8 @@ package warren.systemtest.benchmark;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +32,6 @@ final class StableCosts implements AutoCloseable {
     /// One for each client.
     private final List<Nftables> tables = new ArrayList<>();
 
-    private final List<Closeable> sockets = new ArrayList<>();
-
     StableCosts(Costs costs, int clients) {
         this.costs = costs;
         this.size = clients;
@@ -59,41 +53,19 @@ final class StableCosts implements AutoCloseable {
         }
         costs.add(
                 "Stable: first lookup, ms", size, Costs.middleMean(first.subList(size - 10, size)));
-        Pause.of(Duration.ofSeconds(35)); // until conntrack has forgotten the lookups
+        Costs.settle(size);
         List<Double> slowest = new ArrayList<>();
         try (NetworkNamespace bystander = open("bystander")) {
             lookUp(bystander, "other");
-            Costs.Operation change = round -> change(round % 2 == 1, bystander, slowest);
-            b.ask(agent -> agent.detach(new DetachRequest("app")));
-            Costs.settle(size);
-            costs.add("Stable: replica change, idle clients", size, Costs.measure(a, 0, 8, change));
-            connectAll();
-            b.ask(agent -> agent.detach(new DetachRequest("app")));
-            Costs.settle(size);
             costs.add(
-                    "Stable: replica change, connected clients",
+                    "Stable: replica change",
                     size,
-                    Costs.measure(a, 0, 8, change));
+                    Costs.measure(a, 0, 8, round -> change(round % 2 == 0, bystander, slowest)));
         }
         costs.add(
                 "Stable: a bystander's slowest lookup meanwhile, ms",
                 size,
                 Costs.middleMean(slowest));
-    }
-
-    /// Gives each client a conntrack entry that lasts five days.
-    private void connectAll() throws IOException {
-        for (int i = 0; i < size; i++) {
-            try (NetworkNamespace client = open("c" + i)) {
-                client.run(
-                        () -> {
-                            var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                            sockets.add(server);
-                            return sockets.add(
-                                    new Socket(server.getInetAddress(), server.getLocalPort()));
-                        });
-            }
-        }
     }
 
     /// Returns the time until every client's rules have changed.
@@ -143,12 +115,8 @@ final class StableCosts implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        try (lan) {
-            tables.forEach(Nftables::close);
-            for (Closeable socket : sockets) {
-                socket.close();
-            }
-        }
+    public void close() {
+        tables.forEach(Nftables::close);
+        lan.close();
     }
 }

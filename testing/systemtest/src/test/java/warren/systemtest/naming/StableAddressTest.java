@@ -335,6 +335,7 @@ final class StableAddressTest {
         assertEquals(address, resolve("stranger", NAME));
         String report = a.warren("why", "stranger", "client.vip.warren.internal").out();
         assertTrue(report.contains("stranger gets no stable address for client"), report);
+        assertTrue(report.contains("too many stable addresses"), report);
     }
 
     @Test

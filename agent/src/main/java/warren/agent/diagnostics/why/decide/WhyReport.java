@@ -124,7 +124,15 @@ public record WhyReport(
     /// @param from the source as the user has named it
     /// @param to likewise the destination, with its port
     public WhyResult finish(String from, String to) {
-        List<Diagnosis> related = union(causes, others);
+        // A problem with the code of a cause may explain that cause.
+        List<Diagnosis> similar =
+                unrelated.stream()
+                        .filter(
+                                it ->
+                                        causes.stream()
+                                                .anyMatch(cause -> cause.code().equals(it.code())))
+                        .toList();
+        List<Diagnosis> related = union(union(causes, similar), others);
         List<Diagnosis> all = union(related, unrelated);
         boolean good = isGood();
         boolean predicted =

@@ -34,12 +34,17 @@ public final class ConnectionProblems {
         if (rule.entries().isEmpty()) {
             denied =
                     denied.because(
-                            "a wrong label or option also gives a Docker container that rule, and `warren status` on its node then names the mistake");
+                                    "a wrong label or option also gives a Docker container that rule")
+                            .fix(
+                                    "if you have written another rule, look for the mistake on the node of "
+                                            + target,
+                                    "warren status");
         }
         String entry = service + Connection.portSuffix(ports);
         String change =
                 rule.entries().isEmpty()
-                        ? "replace the rule (%s) with \"%s\"".formatted(AccessRule.OPTION, entry)
+                        ? "if you have written \"none\", replace the rule (%s) with \"%s\""
+                                .formatted(AccessRule.OPTION, entry)
                         : "add \"%s\" to the rule (%s)".formatted(entry, AccessRule.OPTION);
         return service == null
                 ? denied.because("a rule cannot name a node, and only `*` admits other nodes")
