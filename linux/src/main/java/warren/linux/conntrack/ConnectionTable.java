@@ -2,10 +2,7 @@
 package warren.linux.conntrack;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -62,14 +59,6 @@ public final class ConnectionTable implements AutoCloseable {
 
     public static ConnectionTable open() throws IOException {
         return new ConnectionTable(NetlinkSocket.open(NetlinkConstants.NETLINK_NETFILTER));
-    }
-
-    /// Whether the calling thread's namespace has no tracked connection.
-    public static boolean isEmpty() throws IOException {
-        try (InputStream count =
-                Files.newInputStream(Path.of("/proc/sys/net/netfilter/nf_conntrack_count"))) {
-            return count.read() == '0';
-        }
     }
 
     /// Reads the whole table, but keeps only the matching entries in memory. The kernel visits all

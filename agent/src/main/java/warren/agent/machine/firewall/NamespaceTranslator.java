@@ -140,9 +140,6 @@ public final class NamespaceTranslator implements AddressTranslator {
     ///
     /// @return false if open TCP connections remain
     private static boolean moveFlows(Update update, NetworkNamespace namespace) throws IOException {
-        if (namespace.run(ConnectionTable::isEmpty)) {
-            return true;
-        }
         try (ConnectionTable table = namespace.run(ConnectionTable::open)) {
             List<Connection> stale;
             synchronized (LISTING) {
