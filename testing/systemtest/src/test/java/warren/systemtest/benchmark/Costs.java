@@ -45,21 +45,36 @@ final class Costs {
     /// @param idleShare [Idle#typical], which is subtracted
     static Cost measure(WarrenNode node, double idleShare, int rounds, Operation operation)
             throws IOException {
-        long pid = node.agent().pid();
-        List<Double> wall = new ArrayList<>();
-        List<Double> cpu = new ArrayList<>();
-        operation.run(0);
-        for (int round = 1; round <= rounds; round++) {
-            Stopwatch watch = new Stopwatch();
-            double before = ProcessCost.cpuSecondsWithChildren(pid);
-            wall.add(operation.run(round));
-            cpu.add(
-                    1000
-                            * (ProcessCost.cpuSecondsWithChildren(pid)
-                                    - before
-                                    - idleShare * watch.seconds()));
+        return measureInTurns(node, idleShare, rounds, List.of(operation)).getFirst();
+    }
+
+    /// Like [#measure], for operations whose results are compared. They take turns, because the
+    /// machine's speed drifts.
+    static List<Cost> measureInTurns(
+            WarrenNode node, double idleShare, int rounds, List<Operation> operations)
+            throws IOException {
+        List<List<Cost>> all = new ArrayList<>();
+        for (Operation operation : operations) {
+            operation.run(0);
+            all.add(new ArrayList<>());
         }
-        return new Cost(middleMean(wall), Math.max(0, middleMean(cpu)));
+        long pid = node.agent().pid();
+        for (int round = 1; round <= rounds; round++) {
+            for (int i = 0; i < operations.size(); i++) {
+                Stopwatch watch = new Stopwatch();
+                double before = ProcessCost.cpuSecondsWithChildren(pid);
+                double wall = operations.get(i).run(round);
+                double cpu = ProcessCost.cpuSecondsWithChildren(pid) - before;
+                all.get(i).add(new Cost(wall, 1000 * (cpu - idleShare * watch.seconds())));
+            }
+        }
+        return all.stream().map(Costs::summary).toList();
+    }
+
+    private static Cost summary(List<Cost> rounds) {
+        return new Cost(
+                middleMean(rounds.stream().map(Cost::wall).toList()),
+                Math.max(0, middleMean(rounds.stream().map(Cost::cpu).toList())));
     }
 
     static double middleMean(List<Double> values) {

@@ -2,6 +2,10 @@
 package warren.systemtest.benchmark;
 
 import java.io.IOException;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
 import java.util.function.IntFunction;
 import warren.lab.DockerCluster;
 import warren.lab.StandInImages;
@@ -11,14 +15,14 @@ import warren.systemtest.benchmark.Costs.Cost;
 /// Starts and removes containers under real Docker. All containers have the alias `web`, every
 /// second container has an access rule, and every tenth keeps data.
 final class DockerCosts implements AutoCloseable {
-    private static final int ROUNDS = 8;
+    private static final int ROUNDS = 12;
     private static final String PLAIN = "--network name=warren,alias=web";
     private static final String PROTECTED = PLAIN + ",driver-opt=warren.allow=web:80";
 
     private final Costs costs;
     private final int size;
     private final DockerCluster cluster = new DockerCluster(Dist.launcher());
-    private double idleShare;
+
     private int started;
 
     DockerCosts(Costs costs, int containers) {
@@ -36,22 +40,28 @@ final class DockerCosts implements AutoCloseable {
             remove("warm-up");
         }
         Costs.Idle idle = Costs.idle(cluster.a);
-        idleShare = idle.typical();
+
         costs.add("Docker: idle agent, % of a core", size, 100 * idle.mean());
-        Cost bridge = cycle("on Docker's bridge", true, _ -> "");
-        // Like a container on Warren, which also has an interface on `docker_gwbridge`.
         cluster.a.machine().sh("docker network create one && docker network create two");
-        Cost twoBridges = cycle("on two bridges", true, _ -> "--network one --network two");
-        Cost warren = cycle("on Warren", true, round -> round % 2 == 0 ? PROTECTED : PLAIN);
-        Cost reused = cycle("with a reused name", false, _ -> PLAIN);
-        cycle("with data", true, _ -> withData(started));
-        costs.add(
-                "Docker: run on two bridges, against one", size, twoBridges.wall() / bridge.wall());
-        costs.add("Docker: run on Warren, against a bridge", size, warren.wall() / bridge.wall());
-        costs.add(
-                "Docker: run with a reused name, against a bridge",
-                size,
-                reused.wall() / bridge.wall());
+        SequencedMap<String, Costs.Operation> cycles = new LinkedHashMap<>();
+        cycles.put("on Docker's bridge", cycle(true, _ -> ""));
+        // Like a container on Warren, which also has an interface on `docker_gwbridge`.
+        cycles.put("on two bridges", cycle(true, _ -> "--network one --network two"));
+        cycles.put("on Warren", cycle(true, round -> round % 2 == 0 ? PROTECTED : PLAIN));
+        cycles.put("with a reused name", cycle(false, _ -> PLAIN));
+        cycles.put("with data", cycle(true, _ -> withData(started)));
+        List<Cost> results =
+                Costs.measureInTurns(
+                        cluster.a, idle.typical(), ROUNDS, List.copyOf(cycles.values()));
+        Iterator<Cost> next = results.iterator();
+        for (String row : cycles.keySet()) {
+            Cost cost = next.next();
+            costs.add("Docker: run " + row, size, cost);
+            costs.add(
+                    "Docker: run " + row + ", against a bridge",
+                    size,
+                    cost.wall() / results.getFirst().wall());
+        }
         costs.add("Docker: RSS, MiB", size, Samples.residentMebibytes(cluster.a));
     }
 
@@ -60,23 +70,15 @@ final class DockerCosts implements AutoCloseable {
     }
 
     /// The wall time is that of `docker run`. The CPU time includes the removal.
-    private Cost cycle(String row, boolean newName, IntFunction<String> options)
-            throws IOException {
-        Cost cost =
-                Costs.measure(
-                        cluster.a,
-                        idleShare,
-                        ROUNDS,
-                        round -> {
-                            String name = newName ? "new" + started++ : "reused";
-                            double millis = Costs.millis(() -> run(name, options.apply(round)));
-                            Costs.settle(size);
-                            remove(name);
-                            Costs.settle(size);
-                            return millis;
-                        });
-        costs.add("Docker: run " + row, size, cost);
-        return cost;
+    private Costs.Operation cycle(boolean newName, IntFunction<String> options) {
+        return round -> {
+            String name = newName ? "new" + started++ : "reused";
+            double millis = Costs.millis(() -> run(name, options.apply(round)));
+            Costs.settle(size);
+            remove(name);
+            Costs.settle(size);
+            return millis;
+        };
     }
 
     private void run(String name, String options) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import warren.control.AgentClient;
@@ -102,8 +103,13 @@ final class InterfaceCosts implements AutoCloseable {
     }
 
     private void commands() throws IOException {
-        Cost version = command("version");
-        Cost status = command("status");
+        List<Cost> both =
+                Costs.measureInTurns(
+                        node, idleShare, ROUNDS, List.of(timed("version"), timed("status")));
+        Cost version = both.getFirst();
+        Cost status = both.getLast();
+        costs.add("warren version", size, version);
+        costs.add("warren status", size, status);
         costs.add("warren status, against warren version", size, status.wall() / version.wall());
         command("peers");
         command("containers");
@@ -115,7 +121,11 @@ final class InterfaceCosts implements AutoCloseable {
 
     @CanIgnoreReturnValue
     private Cost command(String... words) throws IOException {
-        return row("warren " + words[0], _ -> Costs.millis(() -> node.warren(words).orFail()));
+        return row("warren " + words[0], timed(words));
+    }
+
+    private Costs.Operation timed(String... words) {
+        return _ -> Costs.millis(() -> node.warren(words).orFail());
     }
 
     @CanIgnoreReturnValue
