@@ -59,11 +59,12 @@ public record ContainerDnsRules(
     /// the destination that it had before the agent stopped or started. `socket transparent 0`
     /// matches if there is any socket. Bits 88 to 95 of a UDP packet end with the response code.
     /// Older kernels do not free the slot of a deleted element, hence the size of `wr_down`.
+    /// The sets use `typeof` for the reason that [NftScript] gives.
     private static final String CHAINS =
             """
-            set wr_down { type nf_proto; flags dynamic; size 1024; }
-            set wr_restarting { type nf_proto; flags dynamic, timeout; timeout 4s; size 64; }
-            set wr_uncertain { type nf_proto; flags dynamic, timeout; timeout 5m; size 64; }
+            set wr_down { typeof meta nfproto; flags dynamic; size 1024; }
+            set wr_restarting { typeof meta nfproto; flags dynamic, timeout; timeout 4s; size 64; }
+            set wr_uncertain { typeof meta nfproto; flags dynamic, timeout; timeout 5m; size 64; }
             chain wr_select {
                 type filter hook output priority -310;
                 $query ip daddr { $servers } ip saddr != $forwarder meta nfproto != @wr_down ct original zone set $port

@@ -144,6 +144,26 @@ class NftVersionsTest {
         }
     }
 
+    /// The image of a VPN or firewall container may have an older `nft` than its host.
+    @ParameterizedTest
+    @EnumSource
+    void everyVersionListsTheTablesInsideAContainerOf(DebianNft version) throws IOException {
+        IpAddress address = IpAddress.parse("10.100.0.2");
+        var stable = new StableRules.Translation(IpAddress.parse("247.0.0.1"), address, List.of());
+        try (var here = Namespaces.createUnnamed()) {
+            new Nft(version.program())
+                    .loadIn(
+                            here,
+                            ContainerDnsRules.DOCKER.script(true)
+                                    + new StableRules(List.of(stable)).script());
+            for (DebianNft other : DebianNft.values()) {
+                String reader = other.program();
+                String listed = here.run(() -> Tool.run("", reader, "list", "ruleset"));
+                assertTrue(listed.contains("set wr_down") && listed.contains("warren_vip"), listed);
+            }
+        }
+    }
+
     /// A container on the host's network may bring its own `nft`.
     @ParameterizedTest
     @EnumSource
