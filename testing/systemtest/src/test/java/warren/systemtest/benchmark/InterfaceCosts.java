@@ -14,6 +14,7 @@ import warren.control.AttachRequest;
 import warren.control.DetachRequest;
 import warren.lab.AgentCalls;
 import warren.lab.Await;
+import warren.lab.CniPlugins;
 import warren.lab.DnsProbe;
 import warren.lab.Lan;
 import warren.lab.Machine;
@@ -77,6 +78,7 @@ final class InterfaceCosts implements AutoCloseable {
 
     void measure() throws IOException {
         WarrenNode peer = Dist.node(lan, "b", 2);
+        CniPlugins.own(node.machine());
         node.init();
         peer.join(node);
         peer.container("db", null);
