@@ -36,7 +36,6 @@ public final class AgentClient {
 
     /// @throws RefusedException if the agent refuses or is not running
     public <Q, R> R call(Route<Q, R> route, Q request) throws IOException {
-        JsonPreloader.start();
         byte[] body = route.request().writer().apply(request);
         return route.response()
                 .reader()
@@ -56,7 +55,6 @@ public final class AgentClient {
         try (UnixHttp http = connect(limit)) {
             UnixHttp.Response response = http.send(method, path, body);
             byte[] answer = response.body().readNBytes(LIMIT + 1);
-
             if (answer.length > LIMIT) {
                 throw new IOException("the agent's response is too long");
             }
