@@ -17,8 +17,7 @@ public record NftChanges(Extent extent, Set<Place> places) {
         /// Rules, sets and regular chains.
         CONTENT,
         /// Tables, flowtables and new base chains. Recent kernels report the deletion of a base
-        /// chain
-        /// like that of a regular chain.
+        /// chain like that of a regular chain.
         STRUCTURE,
         /// Events were lost, so anything may have changed.
         UNKNOWN;

@@ -23,9 +23,8 @@ import warren.net.IpAddress;
 ///
 /// Docker 29 names the container in the request. Older versions do not, but they hold the
 /// container's lock during the request. So a container that can be inspected meanwhile is not the
-/// requester. A container that is stopping is locked too. Guessing wrong changes only the
-/// requester's
-/// address, unless another node admits that address, so such a lease gets the whole timeout.
+/// requester. A container that is stopping is locked too. A wrong guess changes only the address of
+/// the requester, unless another node admits that address, so such a lease gets the whole timeout.
 record LeaseMatcher(DockerApi docker, Executor background, Duration timeout) {
     static final Duration INSPECT_TIMEOUT = Duration.ofMillis(200);
     private static final int MAX_INSPECTIONS = 32;
