@@ -30,7 +30,9 @@ final class ReplyTimes {
     private record Reply(long roundTripNanos, long atNanos) {}
 
     /// When the first and the last of a series of measurements began.
-    private record Series(long firstNanos, long lastNanos) {}
+    ///
+    /// @param wantedNanos since when callers have been asking for measurements, answered or not
+    private record Series(long firstNanos, long lastNanos, long wantedNanos) {}
 
     private final Map<Long, Request> requests = BoundedMap.byAge(MAX_ENTRIES);
     private final Map<NodeId, Reply> replies = BoundedMap.byAge(MAX_ENTRIES);
@@ -60,7 +62,11 @@ final class ReplyTimes {
                 && (reply == null || reply.atNanos - series.firstNanos < 0)) {
             firstNanos = series.firstNanos; // the series is still unanswered
         }
-        measurements.put(peer, new Series(firstNanos, nowNanos));
+        long wantedNanos =
+                series != null && nowNanos - series.lastNanos < MEMORY_NANOS
+                        ? series.wantedNanos
+                        : nowNanos;
+        measurements.put(peer, new Series(firstNanos, nowNanos, wantedNanos));
         return true;
     }
 
@@ -81,8 +87,12 @@ final class ReplyTimes {
                 Math.min(roundTrip(peer, nowNanos).toNanos() * 3 / 2, MAX_ALLOWANCE_NANOS);
         Reply reply = replies.get(peer);
         Series series = measurements.get(peer);
+        // A reply to a routine check from before the caller's start says nothing about the path
+        // now.
         boolean current =
-                reply != null && nowNanos - reply.atNanos < 2 * INTERVAL_NANOS + measuredNanos;
+                reply != null
+                        && nowNanos - reply.atNanos < 2 * INTERVAL_NANOS + measuredNanos
+                        && (series == null || reply.atNanos - series.wantedNanos >= 0);
         boolean unanswered = series != null && nowNanos - series.firstNanos >= SILENT_NANOS;
         return Duration.ofNanos(
                 current || silent || unanswered ? measuredNanos : MAX_ALLOWANCE_NANOS);
