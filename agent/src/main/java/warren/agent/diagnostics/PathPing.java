@@ -107,10 +107,9 @@ record PathPing(
         while (sent < PINGS
                 && sent - micros.size() < LOST
                 && (micros.isEmpty() || endNanos - host.nanoTime() > 0)) {
-            Duration timeout = client.timeout(peer, DiagnosticClient.PING_TIMEOUT);
             long beforeNanos = host.nanoTime();
             sent++;
-            if (host.isAnswering(address, timeout)) {
+            if (client.answersPing(peer, address, DiagnosticClient.PING_TIMEOUT)) {
                 micros.add((host.nanoTime() - beforeNanos) / 1000);
             }
         }

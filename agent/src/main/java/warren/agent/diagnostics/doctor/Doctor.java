@@ -232,11 +232,10 @@ public record Doctor(
         try {
             String address = response.body().address();
             return address.isEmpty()
-                    || core.host()
-                            .isAnswering(
-                                    IpAddress.parse(address),
-                                    client.timeout(
-                                            response.sender(), DiagnosticClient.PING_TIMEOUT));
+                    || client.answersPing(
+                            response.sender(),
+                            IpAddress.parse(address),
+                            DiagnosticClient.PING_TIMEOUT);
         } catch (IllegalArgumentException _) {
             return true; // a malformed address proves nothing
         }

@@ -18,6 +18,7 @@ import warren.agent.membership.peer.PathLoop;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.control.MalformedJsonException;
+import warren.net.IpAddress;
 
 /// Looks up other members and sends them diagnostic requests. The methods take the timeout for a
 /// fast path, and extend it with [#timeout]. Thread-safe.
@@ -56,6 +57,11 @@ public record DiagnosticClient(
     /// @param base the timeout for a fast path
     public Duration timeout(Member member, Duration base) {
         return base.plus(paths.replyAllowance(member.id(), isSilent(member)));
+    }
+
+    /// Whether a member, or a container on that member, answers a ping.
+    public boolean answersPing(Member member, IpAddress address, Duration timeout) {
+        return host.isAnswering(address, () -> timeout(member, timeout));
     }
 
     /// A slow member is not silent, because gossip counts even a late ACK as an answer.

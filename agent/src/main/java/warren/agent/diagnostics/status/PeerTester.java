@@ -163,11 +163,10 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
     }
 
     private void startPathTests(Member peer, Tests tests) {
-        Duration timeout = client.timeout(peer, PING_TIMEOUT);
         start(
                 tests,
                 () ->
-                        core.host().isAnswering(peer.address(), timeout)
+                        client.answersPing(peer, peer.address(), PING_TIMEOUT)
                                 && tests.facts.add(Fact.PING_REPLY));
         tests.forwarded = client.async(() -> askThroughOthers(peer));
         tests.probe = paths.test(peer.id());

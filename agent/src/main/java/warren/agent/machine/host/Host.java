@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +129,12 @@ public interface Host extends InstantSource {
 
     /// Whether an address answers an ICMP echo request. Blocks the calling thread until then.
     default boolean isAnswering(IpAddress address, Duration timeout) {
-        return ping(address, 1, 1, 0, timeout) > 0;
+        return isAnswering(address, () -> timeout);
+    }
+
+    /// @param timeout see [#sendPings]
+    default boolean isAnswering(IpAddress address, Supplier<Duration> timeout) {
+        return !sendPings(address, 1, 1, 0, timeout).isEmpty();
     }
 
     /// Whether an address answers pings of `length` bytes. Three pings are sent, so that random
@@ -149,14 +155,16 @@ public interface Host extends InstantSource {
 
     /// The number of replies to [#sendPings].
     default int ping(IpAddress address, int count, int enough, int size, Duration timeout) {
-        return sendPings(address, count, enough, size, timeout).cardinality();
+        return sendPings(address, count, enough, size, () -> timeout).cardinality();
     }
 
     /// Sends `count` pings at once, and returns which of them were answered. Blocks the calling
     /// thread until `enough` replies have arrived, or until the timeout.
     ///
     /// @param size the length of the IP packet, which is never fragmented; 0 for the shortest
-    BitSet sendPings(IpAddress address, int count, int enough, int size, Duration timeout);
+    /// @param timeout asked again during the wait, because it may change with the path's latency
+    BitSet sendPings(
+            IpAddress address, int count, int enough, int size, Supplier<Duration> timeout);
 
     /// Opens a TCP connection, and closes the connection without sending data.
     ///

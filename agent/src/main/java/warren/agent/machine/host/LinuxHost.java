@@ -27,6 +27,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -204,7 +205,8 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public BitSet sendPings(IpAddress address, int count, int enough, int size, Duration timeout) {
+    public BitSet sendPings(
+            IpAddress address, int count, int enough, int size, Supplier<Duration> timeout) {
         try {
             return RawPingSocket.ping(address, count, enough, size, random().nextLong(), timeout);
         } catch (IOException e) {

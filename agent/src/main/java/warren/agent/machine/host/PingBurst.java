@@ -19,7 +19,7 @@ public record PingBurst(int replies, boolean limited) {
 
     /// Blocks until enough replies have arrived, or until the timeout.
     public static PingBurst send(Host host, IpAddress to, Duration timeout) {
-        BitSet answered = host.sendPings(to, PINGS, ENOUGH, 0, timeout);
+        BitSet answered = host.sendPings(to, PINGS, ENOUGH, 0, () -> timeout);
         int replies = answered.cardinality();
         return new PingBurst(
                 replies, replies > 0 && replies < ENOUGH && answered.length() == replies);

@@ -7,8 +7,8 @@ import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import warren.linux.EventFd;
 import warren.linux.Poll;
 import warren.linux.errno.ErrnoException;
@@ -18,6 +18,9 @@ import warren.net.IpAddress;
 /// A raw ICMP socket for each address family, and the thread that receives from them.
 record RawPingSocket(EchoSocket ipv4, EchoSocket ipv6, EventFd closeEvent) implements PingSocket {
     private static final Logger LOG = System.getLogger(RawPingSocket.class.getName());
+
+    /// How often a waiting ping asks for its timeout again.
+    private static final int TIMEOUT_POLL_MILLIS = 100;
 
     static RawPingSocket open(LongConsumer onReply) throws IOException {
         EchoSocket ipv4 = EchoSocket.open(true);
@@ -41,7 +44,8 @@ record RawPingSocket(EchoSocket ipv4, EchoSocket ipv6, EventFd closeEvent) imple
     /// target.
     ///
     /// @param number identifies the first ping; the others have the following numbers
-    static BitSet ping(IpAddress to, int count, int enough, int size, long number, Duration timeout)
+    static BitSet ping(
+            IpAddress to, int count, int enough, int size, long number, Supplier<Duration> timeout)
             throws IOException {
         BitSet answered = new BitSet();
         EchoSocket socket;
@@ -49,10 +53,10 @@ record RawPingSocket(EchoSocket ipv4, EchoSocket ipv6, EventFd closeEvent) imple
             socket = EchoSocket.open(to.isV4());
         } catch (ErrnoException e) {
             LOG.log(Level.WARNING, "testing by TCP instead of ping reason={0}", e.getMessage());
-            answered.set(0, enough, to.toInetAddress().isReachable((int) timeout.toMillis()));
+            answered.set(0, enough, to.toInetAddress().isReachable((int) timeout.get().toMillis()));
             return answered;
         }
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long startNanos = System.nanoTime();
         try (socket;
                 Arena arena = Arena.ofConfined()) {
             socket.forbidFragments();
@@ -62,11 +66,12 @@ record RawPingSocket(EchoSocket ipv4, EchoSocket ipv6, EventFd closeEvent) imple
             Poll poll = new Poll(arena, 1);
             int _ = poll.add(socket.fd(), Poll.READ);
             while (answered.cardinality() < enough) {
-                long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+                long leftMillis =
+                        timeout.get().minusNanos(System.nanoTime() - startNanos).toMillis();
                 if (leftMillis <= 0) {
                     break;
                 }
-                int _ = poll.await((int) leftMillis);
+                int _ = poll.await((int) Math.min(leftMillis, TIMEOUT_POLL_MILLIS));
                 socket.receive(
                         reply -> {
                             long index = reply - number;

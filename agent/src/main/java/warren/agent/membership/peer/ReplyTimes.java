@@ -30,9 +30,7 @@ final class ReplyTimes {
     private record Reply(long roundTripNanos, long atNanos) {}
 
     /// When the first and the last of a series of measurements began.
-    ///
-    /// @param wantedNanos since when callers have been asking for measurements, answered or not
-    private record Series(long firstNanos, long lastNanos, long wantedNanos) {}
+    private record Series(long firstNanos, long lastNanos) {}
 
     private final Map<Long, Request> requests = BoundedMap.byAge(MAX_ENTRIES);
     private final Map<NodeId, Reply> replies = BoundedMap.byAge(MAX_ENTRIES);
@@ -62,11 +60,7 @@ final class ReplyTimes {
                 && (reply == null || reply.atNanos - series.firstNanos < 0)) {
             firstNanos = series.firstNanos; // the series is still unanswered
         }
-        long wantedNanos =
-                series != null && nowNanos - series.lastNanos < MEMORY_NANOS
-                        ? series.wantedNanos
-                        : nowNanos;
-        measurements.put(peer, new Series(firstNanos, nowNanos, wantedNanos));
+        measurements.put(peer, new Series(firstNanos, nowNanos));
         return true;
     }
 
@@ -87,12 +81,8 @@ final class ReplyTimes {
                 Math.min(roundTrip(peer, nowNanos).toNanos() * 3 / 2, MAX_ALLOWANCE_NANOS);
         Reply reply = replies.get(peer);
         Series series = measurements.get(peer);
-        // A reply to a routine check from before the caller's start says nothing about the path
-        // now.
         boolean current =
-                reply != null
-                        && nowNanos - reply.atNanos < 2 * INTERVAL_NANOS + measuredNanos
-                        && (series == null || reply.atNanos - series.wantedNanos >= 0);
+                reply != null && nowNanos - reply.atNanos < 2 * INTERVAL_NANOS + measuredNanos;
         boolean unanswered = series != null && nowNanos - series.firstNanos >= SILENT_NANOS;
         return Duration.ofNanos(
                 current || silent || unanswered ? measuredNanos : MAX_ALLOWANCE_NANOS);

@@ -349,7 +349,8 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public BitSet sendPings(IpAddress to, int count, int enough, int size, Duration timeout) {
+    public BitSet sendPings(
+            IpAddress to, int count, int enough, int size, Supplier<Duration> timeout) {
         MemoryHost target = network.deliver(this, namespaces.source(), to, 0);
         boolean answers =
                 target != null
@@ -388,7 +389,7 @@ public final class MemoryHost implements Host {
         IpAddress source = namespaces.source();
         namespaces.attempts.add(source + " " + to + ":" + port);
         MemoryHost target = network.deliver(this, source, to, port);
-        if (target == null || !network.awaitReply(this, to, timeout)) {
+        if (target == null || !network.awaitReply(this, to, () -> timeout)) {
             throw new SocketTimeoutException();
         }
         if (!target.namespaces.accepts(to, port)) {

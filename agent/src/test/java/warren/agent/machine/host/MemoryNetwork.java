@@ -4,13 +4,16 @@ package warren.agent.machine.host;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.kernel.VxlanInterface;
 import warren.cluster.node.ClusterId;
@@ -114,14 +117,21 @@ public final class MemoryNetwork {
     }
 
     /// Waits for the reply to a ping, and returns whether it arrives in time.
-    boolean awaitReply(MemoryHost from, IpAddress to, Duration timeout) {
+    boolean awaitReply(MemoryHost from, IpAddress to, Supplier<Duration> timeout) {
         if (extraRoundTrip.isZero() || from.answersPingTo(to)) {
             return true;
         }
         Duration needed = extraRoundTrip.plusNanos(heldNanos());
-        boolean inTime = needed.compareTo(timeout) < 0;
-        pass(inTime ? needed : timeout);
-        return inTime;
+        Duration waited = Duration.ZERO;
+        for (Duration limit = timeout.get(); waited.compareTo(limit) < 0; limit = timeout.get()) {
+            Duration until = Collections.min(List.of(needed, limit, waited.plusMillis(100)));
+            pass(until.minus(waited));
+            waited = until;
+            if (waited.equals(needed)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void transmit(MemoryHost from, MemoryHost to, Runnable arrival) {

@@ -35,14 +35,24 @@ final class RawPingSocketTest {
                     network.run(
                             () ->
                                     RawPingSocket.ping(
-                                                    to, 5, 3, 1280, number, Duration.ofSeconds(60))
+                                                    to,
+                                                    5,
+                                                    3,
+                                                    1280,
+                                                    number,
+                                                    () -> Duration.ofSeconds(60))
                                             .cardinality()));
             assertEquals(
                     0,
                     network.run(
                             () ->
                                     RawPingSocket.ping(
-                                                    to, 5, 3, 1281, number, Duration.ofMillis(300))
+                                                    to,
+                                                    5,
+                                                    3,
+                                                    1281,
+                                                    number,
+                                                    () -> Duration.ofMillis(300))
                                             .cardinality()));
         }
     }
@@ -61,7 +71,8 @@ final class RawPingSocketTest {
         IpAddress to = IpAddress.parse("10.9.0.2");
         try (NetworkNamespace network = NetworkNamespace.open(sender.network())) {
             BitSet answered =
-                    network.run(() -> RawPingSocket.ping(to, 6, 3, 0, 7, Duration.ofSeconds(60)));
+                    network.run(
+                            () -> RawPingSocket.ping(to, 6, 3, 0, 7, () -> Duration.ofSeconds(60)));
             assertEquals(expected, answered.toString());
         }
     }
@@ -78,10 +89,12 @@ final class RawPingSocketTest {
             assertEquals(
                     1,
                     network.run(
-                            () -> RawPingSocket.ping(to, 1, 1, 1300, 1, timeout).cardinality()));
+                            () ->
+                                    RawPingSocket.ping(to, 1, 1, 1300, 1, () -> timeout)
+                                            .cardinality()));
             assertThrows(
                     IOException.class,
-                    () -> network.run(() -> RawPingSocket.ping(to, 1, 1, 1301, 2, timeout)));
+                    () -> network.run(() -> RawPingSocket.ping(to, 1, 1, 1301, 2, () -> timeout)));
         }
     }
 }
