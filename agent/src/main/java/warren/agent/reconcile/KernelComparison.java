@@ -14,9 +14,8 @@ import warren.agent.machine.kernel.KernelPlan;
 import warren.agent.machine.kernel.Snapshot;
 import warren.linux.route.Link;
 
-/// Compares the desired state with the kernel's. Reading a container's sysctls is half the cost of
-/// a pass with 400 containers, so it skips those of unchanged links. Confined to the reconcile
-/// loop.
+/// Compares the desired state with the kernel's. Skips the sysctls of unchanged links, which are
+/// half the cost of a pass with 400 containers. Confined to the reconcile loop.
 final class KernelComparison {
     /// The settings that the last comparison has found in place, or has skipped.
     private Set<Change.Set> verified = Set.of();

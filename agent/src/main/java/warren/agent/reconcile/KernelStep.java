@@ -86,9 +86,9 @@ public final class KernelStep {
                 : concern;
     }
 
-    /// See [LinkAudit#dueNanos].
-    long auditNanos() {
-        return audit.dueNanos();
+    /// See [LinkAudit#request].
+    void requestAudit() {
+        audit.request();
     }
 
     /// Whether the map differs from the applied one in more than its containers.
@@ -102,7 +102,7 @@ public final class KernelStep {
 
     /// @param snapshot the kernel's current state
     /// @param tunnel the index of the tunnel's interface
-    Links apply(NetworkMap map, Snapshot snapshot, int tunnel, long nowNanos, List<Diagnosis> found)
+    Links apply(NetworkMap map, Snapshot snapshot, int tunnel, List<Diagnosis> found)
             throws IOException {
         Link link = snapshot.link(tunnel);
         if (link == null) {
@@ -113,7 +113,7 @@ public final class KernelStep {
         isolatedPorts.retainAll(
                 snapshot.links().stream().map(Link::index).collect(Collectors.toSet()));
         containerEvents.reset(snapshot);
-        LinkAudit.Unchanged unchanged = audit.start(snapshot, nowNanos);
+        LinkAudit.Unchanged unchanged = audit.start(snapshot);
         snapshot.links().forEach(each -> isolate(each, found));
         failClosed.apply(map, snapshot, link, unchanged.hostEnd());
         NodeNetwork current = network(map, link, snapshot);

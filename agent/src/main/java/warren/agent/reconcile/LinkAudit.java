@@ -3,7 +3,6 @@ package warren.agent.reconcile;
 
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -29,7 +28,12 @@ final class LinkAudit {
     /// The links that have had no event since a pass read them, the oldest reading first.
     private final SequencedSet<Integer> verified = new LinkedHashSet<>();
 
-    private OptionalLong dueNanos = OptionalLong.empty();
+    private boolean requested;
+
+    /// Makes the next pass an audit.
+    void request() {
+        requested = true;
+    }
 
     void changed(int link) {
         verified.remove(link);
@@ -40,16 +44,17 @@ final class LinkAudit {
     }
 
     /// Starts a pass, which must then read all links that may have changed.
-    Unchanged start(Snapshot snapshot, long nowNanos) {
+    Unchanged start(Snapshot snapshot) {
         List<Integer> containers =
                 snapshot.links().stream()
                         .filter(NodeNetwork::isContainerLink)
                         .map(Link::index)
                         .toList();
         verified.retainAll(Set.copyOf(containers));
-        boolean audits = nowNanos - dueNanos.orElse(nowNanos) >= 0;
+        boolean audits = requested;
+        requested = false;
         if (audits) {
-            dueNanos = OptionalLong.of(nowNanos + PassSchedule.PERIOD_NANOS);
+
             int share = Math.max(FEW_LINKS, Math.ceilDiv(containers.size(), AUDITS_PER_ROUND));
             for (int i = 0; i < share && !verified.isEmpty(); i++) {
                 verified.removeFirst();
@@ -58,11 +63,5 @@ final class LinkAudit {
         IntPredicate unchanged = Set.copyOf(verified)::contains;
         verified.addAll(containers);
         return new Unchanged(unchanged, audits ? _ -> false : unchanged);
-    }
-
-    /// When the next audit is due. Passes before that time do not postpone it. Valid after the
-    /// first [#start].
-    long dueNanos() {
-        return dueNanos.orElseThrow();
     }
 }

@@ -158,12 +158,7 @@ public final class Pass {
                 fastPath.withdrawInherited(); // the filters would drop what 0.3.0's programs send
             }
             KernelStep.Links links =
-                    routes.apply(
-                            applied,
-                            kernel.refresh(tunnel.snapshot),
-                            tunnel.index,
-                            host.nanoTime(),
-                            found);
+                    routes.apply(applied, kernel.refresh(tunnel.snapshot), tunnel.index, found);
             fastPath.apply(
                     applied, links.snapshot(), links.quiet(), tunnel.index, failClosed.attached());
             peers.paths().routed(applied);
@@ -299,9 +294,9 @@ public final class Pass {
                 || gateway.isWaiting();
     }
 
-    /// See [LinkAudit#dueNanos].
-    long auditNanos() {
-        return routes.auditNanos();
+    /// See [LinkAudit#request].
+    void requestAudit() {
+        routes.requestAudit();
     }
 
     /// See [warren.agent.machine.container.Containers#hostAddressDue].

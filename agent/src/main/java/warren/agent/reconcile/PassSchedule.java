@@ -10,7 +10,7 @@ final class PassSchedule {
     /// How late a change is repaired that causes no event, such as a setting in `/proc/sys`; see
     /// [LinkAudit] for those of containers. A full pass over 49 peers costs some 10 ms: most of
     /// what an idle agent does.
-    static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /// The period of observations, and of full passes while something is pending.
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -39,6 +39,7 @@ final class PassSchedule {
     private long lastPassNanos;
     private long lastFullNanos;
     private long nextFullNanos;
+    private long nextAuditNanos;
     private long nextCheckNanos;
     private long lastPollNanos;
     private long passGapNanos = GAP_NANOS;
@@ -50,6 +51,7 @@ final class PassSchedule {
         lastPassNanos = nowNanos - GAP_NANOS;
         lastFullNanos = lastPassNanos;
         nextFullNanos = nowNanos;
+        nextAuditNanos = nowNanos;
         nextCheckNanos = nowNanos;
         lastPollNanos = nowNanos;
     }
@@ -72,6 +74,16 @@ final class PassSchedule {
         boolean due = isCheckDue(nowNanos) || nowNanos - lastPollNanos >= CHECK_NANOS;
         if (due) {
             lastPollNanos = nowNanos;
+        }
+        return due;
+    }
+
+    /// Returns whether the full pass that starts now is an audit, and if so restarts the period.
+    /// Other passes do not postpone an audit. See [LinkAudit].
+    boolean takeAudit(long nowNanos) {
+        boolean due = nextAuditNanos - nowNanos <= 0;
+        if (due) {
+            nextAuditNanos = nowNanos + PERIOD_NANOS;
         }
         return due;
     }
@@ -125,7 +137,7 @@ final class PassSchedule {
         failing = !succeeded;
         hostChanged = false;
         lastFullNanos = nowNanos;
-        nextFullNanos = nowNanos + (succeeded ? pause : retry);
+        nextFullNanos = Deadlines.earlier(nextAuditNanos, nowNanos + (succeeded ? pause : retry));
         requestServed(nowNanos);
     }
 

@@ -298,6 +298,9 @@ public final class Reconciler implements ReconcileLoop {
     }
 
     private void fullPass() {
+        if (schedule.takeAudit(host.nanoTime())) {
+            pass.requestAudit();
+        }
         List<Diagnosis> found = pass.runFull();
         status.report(found);
         schedule.setPeers(map.get().tunnelPeers().size());
@@ -305,7 +308,7 @@ public final class Reconciler implements ReconcileLoop {
         schedule.fullPassEnded(found.isEmpty(), pass.isWaiting(), host.nanoTime());
         if (found.isEmpty()) {
             pass.hostAddressDue().ifPresent(schedule::fullPassBy);
-            schedule.fullPassBy(pass.auditNanos());
+
             requestFollowUp();
         }
         reschedule();

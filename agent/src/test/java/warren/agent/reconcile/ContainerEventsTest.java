@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,15 +51,15 @@ class ContainerEventsTest {
 
     @CanIgnoreReturnValue
     private IntPredicate reset() {
-        return resetAt(0).hostEnd();
+        return startPass().hostEnd();
     }
 
     @CanIgnoreReturnValue
-    private LinkAudit.Unchanged resetAt(int seconds) {
+    private LinkAudit.Unchanged startPass() {
         List<Link> links = Stream.concat(Stream.of(UPLINK, BRIDGE), CONTAINERS.stream()).toList();
         var snapshot = new Snapshot(links, List.of(), List.of(), List.of(), List.of());
         events.reset(snapshot);
-        return audit.start(snapshot, SECONDS.toNanos(seconds));
+        return audit.start(snapshot);
     }
 
     private static List<Link> changed(IntPredicate unchanged) {
@@ -69,11 +68,11 @@ class ContainerEventsTest {
 
     @Test
     void auditsReadEveryLinkInTurnHoweverManyPassesRunBetweenThem() {
-        resetAt(0);
+        startPass();
         for (int round = 0; round < 10; round++) {
-            assertEquals(List.of(), changed(resetAt(30 * round + 24).bothEnds()));
-            assertEquals(SECONDS.toNanos(30 * round + 30), audit.dueNanos());
-            LinkAudit.Unchanged unchanged = resetAt(30 * round + 30);
+            assertEquals(List.of(), changed(startPass().bothEnds()));
+            audit.request();
+            LinkAudit.Unchanged unchanged = startPass();
             assertEquals(CONTAINERS, changed(unchanged.bothEnds()));
             assertEquals(
                     CONTAINERS.subList(20 * round, 20 * round + 20), changed(unchanged.hostEnd()));

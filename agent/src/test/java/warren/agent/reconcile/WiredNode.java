@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -135,7 +134,6 @@ final class WiredNode implements AutoCloseable {
     private FirewallStep firewall;
     private FailClosedStep failClosed;
     private KernelStep routes;
-    private long nowNanos;
     private VxlanStep vxlan;
     private final Map<String, List<AccessFilters.Permit>> rules = new TreeMap<>();
     FastPathStep fastPath;
@@ -349,7 +347,7 @@ final class WiredNode implements AutoCloseable {
 
     /// A periodic pass, which relies on no event.
     void pass(List<IpPrefix> trusted) throws IOException {
-        nowNanos += TimeUnit.SECONDS.toNanos(30);
+        run(routes::requestAudit);
         passNow(trusted);
     }
 
@@ -376,9 +374,9 @@ final class WiredNode implements AutoCloseable {
                     if (vxlan.prepare(before, 0, found)) {
                         firewall.load(map.get(), admissions(), vxlan.near(), failClosed.marks());
                     }
+
                     KernelStep.Links links =
-                            routes.apply(
-                                    map.get(), kernel.snapshot(), tun.index(), nowNanos, found);
+                            routes.apply(map.get(), kernel.snapshot(), tun.index(), found);
                     fastPath.apply(
                             map.get(),
                             links.snapshot(),
