@@ -65,6 +65,7 @@ final class AccessChains {
     private final Map<Clients, Integer> listings = new HashMap<>();
 
     private final Map<Clients, List<String>> sourceMatches = new HashMap<>();
+    private final Map<List<Permit>, List<String>> portMatches = new HashMap<>();
 
     /// The interfaces that lead to other nodes.
     private final List<String> nodeLinks;
@@ -196,8 +197,10 @@ final class AccessChains {
                     List<String> sources =
                             clients.map(it -> sourceMatches.computeIfAbsent(it, this::addSources))
                                     .orElse(List.of(""));
-                    for (String port :
-                            sources.isEmpty() ? List.<String>of() : portMatches(permits)) {
+                    if (sources.isEmpty()) {
+                        return; // no client has the name
+                    }
+                    for (String port : portMatches.computeIfAbsent(permits, this::addPorts)) {
                         sources.forEach(it -> script.add(chain(target), it + port + "return"));
                     }
                 });
@@ -263,8 +266,8 @@ final class AccessChains {
         return matches;
     }
 
-    /// @param permits those of one name
-    private List<String> portMatches(List<Permit> permits) {
+    /// Returns the matches for the ports that a rule lists for one name.
+    private List<String> addPorts(List<Permit> permits) {
         if (permits.stream().anyMatch(it -> it.protocols().isEmpty())) {
             return List.of("");
         }
@@ -295,9 +298,7 @@ final class AccessChains {
         if (permit.protocols().size() == 1) {
             return permit.protocols().getFirst() + ports;
         }
-        if (!script.hasSet("wr_transports")) {
-            script.set("wr_transports", "typeof meta l4proto", Stream.of("tcp", "udp"));
-        }
+        script.set("wr_transports", "typeof meta l4proto", Stream.of("tcp", "udp"));
         return "meta l4proto @wr_transports th" + ports;
     }
 

@@ -187,10 +187,6 @@ final class NftScript {
         return elements.map(String::valueOf).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    boolean hasSet(String name) {
-        return sets.containsKey(name);
-    }
-
     /// Appends rules, one per line, to a base chain.
     void add(Hook wanted, String rules) {
         boolean merged = !host.input() && (wanted == Hook.EARLY_INPUT || wanted == Hook.LATE_INPUT);

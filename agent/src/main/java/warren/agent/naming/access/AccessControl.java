@@ -47,7 +47,7 @@ public final class AccessControl {
     private volatile Admissions inForce = Admissions.NONE;
     private int loads;
 
-    private LocalClients local = LocalClients.NONE;
+    private @Nullable LocalClients local;
 
     /// The arguments of [Admissions#of], without the parts of the map that it does not read.
     private record Inputs(
@@ -102,7 +102,9 @@ public final class AccessControl {
     }
 
     LocalClients localClients(NetworkMap map) {
-        local = local.next(map);
+        if (local == null || !local.isCurrent(map)) {
+            local = new LocalClients(map);
+        }
         return local;
     }
 
@@ -164,7 +166,7 @@ public final class AccessControl {
 
     /// The grants whose address no longer has their name in this map.
     Map<NodeId, Set<NamedAddress>> stale(NetworkMap map) {
-        return stale(map, localClients(map).names());
+        return issued.isEmpty() ? Map.of() : stale(map, localClients(map).names());
     }
 
     /// See [IssuedGrants#stale]. Only holders that this node's packets may reach count.

@@ -127,10 +127,7 @@ public record Admissions(
             Map<Client, List<NamedAddress>> clients,
             ServiceDirectory services) {
         return new Clients(
-                selector
-                        + (selector.project() == null
-                                ? " unknown"
-                                : ""), // a project can be called "null"
+                selector.key(),
                 selector.candidates().stream()
                         .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
                         .filter(selector.filter(services, false))

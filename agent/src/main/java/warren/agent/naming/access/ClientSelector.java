@@ -35,7 +35,7 @@ import warren.cluster.node.OverlayNetwork;
 ///
 /// @param networkName the engine's name for the network
 /// @param project the Compose project of the container with the rule; null until Docker has
-/// revealed it
+///     revealed it
 public record ClientSelector(
         String name, ContainerNetwork network, String networkName, @Nullable String project) {
 
@@ -63,6 +63,12 @@ public record ClientSelector(
             }
         }
         return all;
+    }
+
+    /// Text that differs for different selectors. No part can contain a space.
+    String key() {
+        return String.join(
+                " ", name, network.toString(), networkName, project == null ? "?" : "=" + project);
     }
 
     /// The names that a selected client may have.

@@ -75,6 +75,10 @@ final class IssuedGrants {
         return new GrantMessage.Granted(request.number(), token + 1, granted);
     }
 
+    boolean isEmpty() {
+        return byHolder.isEmpty();
+    }
+
     Set<NodeId> refused() {
         return Set.copyOf(refused);
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.names.ClientNames;
@@ -13,44 +14,57 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
 
-/// What access rules need to know about this node's containers and devices. Immutable.
-///
-/// @param source the state from which the rest derives
-/// @param listed the names that this node's rules list
-/// @param names see [ClientNames#of(LocalState)]
-/// @param admitted those of `names` that are listed
-/// @param addresses those in use here, including the node's own
-record LocalClients(
-        LocalState source,
-        Set<Client> listed,
-        Set<NamedAddress> names,
-        List<NamedAddress> admitted,
-        Set<IpAddress> addresses) {
-    static final LocalClients NONE =
-            new LocalClients(LocalState.NONE, Set.of(), Set.of(), List.of(), Set.of());
+/// What access rules need to know about this node's containers and devices. Their names are derived
+/// only on demand, so that a node without rules or grants pays nothing. Not thread-safe.
+final class LocalClients {
+    private final LocalState source;
+    private final Set<Client> listed;
+    private final Set<IpAddress> addresses;
+    private final List<NamedAddress> admitted;
+    private @Nullable Set<NamedAddress> names;
 
-    /// Returns this object if the map's local state is unchanged.
-    LocalClients next(NetworkMap map) {
-        LocalState local = map.local();
-        if (local.equals(source)) {
-            return this;
-        }
-        OverlayNetwork overlay = map.cluster().network();
-        Set<Client> nextListed =
+    LocalClients(NetworkMap map) {
+        source = map.local();
+        listed =
                 ClientSelector.listedIn(map).keySet().stream()
                         .flatMap(it -> it.candidates().stream())
                         .collect(Collectors.toSet());
-        Set<NamedAddress> nextNames = ClientNames.of(local);
-        Set<IpAddress> inUse = new HashSet<>(local.attachedAddresses());
-        Stream.ofNullable(local.addresses().host()).forEach(inUse::add);
-        return new LocalClients(
-                local,
-                nextListed,
-                nextNames,
-                nextNames.stream()
-                        .filter(it -> nextListed.contains(Client.of(it, overlay)))
-                        .sorted()
-                        .toList(),
-                inUse);
+        addresses = new HashSet<>(source.attachedAddresses());
+        Stream.ofNullable(source.addresses().host()).forEach(addresses::add);
+        OverlayNetwork overlay = map.cluster().network();
+        admitted =
+                listed.isEmpty()
+                        ? List.of()
+                        : names().stream()
+                                .filter(it -> listed.contains(Client.of(it, overlay)))
+                                .sorted()
+                                .toList();
+    }
+
+    boolean isCurrent(NetworkMap map) {
+        return map.local().equals(source);
+    }
+
+    /// The names that this node's rules list.
+    Set<Client> listed() {
+        return listed;
+    }
+
+    /// See [ClientNames#of(LocalState)].
+    Set<NamedAddress> names() {
+        if (names == null) {
+            names = ClientNames.of(source);
+        }
+        return names;
+    }
+
+    /// Those of [#names] that are listed.
+    List<NamedAddress> admitted() {
+        return admitted;
+    }
+
+    /// The addresses in use here, including the node's own.
+    Set<IpAddress> addresses() {
+        return addresses;
     }
 }

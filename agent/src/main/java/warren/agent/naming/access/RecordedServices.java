@@ -37,18 +37,9 @@ final class RecordedServices implements ServiceDirectory {
 
     /// Whether a directory gives the recorded answers.
     boolean agreesWith(ServiceDirectory other) {
-        return services.entrySet().stream()
-                        .allMatch(
-                                it ->
-                                        it.getValue()
-                                                == other.hasService(
-                                                        it.getKey().project, it.getKey().name))
-                && clients.entrySet().stream()
-                        .allMatch(
-                                it ->
-                                        it.getValue()
-                                                .equals(
-                                                        Optional.ofNullable(
-                                                                other.serviceOf(it.getKey()))));
+        var asked = new RecordedServices(other);
+        services.keySet().forEach(it -> asked.hasService(it.project, it.name));
+        clients.keySet().forEach(asked::serviceOf);
+        return asked.services.equals(services) && asked.clients.equals(clients);
     }
 }
