@@ -5,12 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -18,18 +15,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import warren.cluster.node.AbsentMembers;
-import warren.cluster.node.Claim;
-import warren.cluster.node.Identity;
-import warren.cluster.node.KnownNode;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NamePage;
 import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeContent;
-import warren.cluster.node.NodeRecord;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.RecordJudge;
-import warren.cluster.store.NamesFile;
-import warren.cluster.store.StateFiles;
 import warren.lab.Await;
 import warren.lab.Lan;
 import warren.lab.WarrenNode;
@@ -99,25 +88,11 @@ final class LimitsBenchmark {
 
     private static void saveMembers(WarrenNode node, int count, IntFunction<String> name)
             throws IOException {
-        Path state = node.machine().file("/var/lib/warren");
-        StateFiles.Records saved =
-                StateFiles.parseRecords(Files.readAllBytes(state.resolve("records")));
-        List<KnownNode> nodes = new ArrayList<>(saved.nodes());
-        List<NamePage> pages = new ArrayList<>();
-        Random random = new Random(1);
+        var members = new SavedMembers(node);
         int number = 0;
-        for (IpPrefix block :
-                SavedContainers.freeBlocks(nodes, count, count > FULL_NODES ? 30 : 26)) {
-            Identity identity = Identity.generate(random);
-            NodeContent content =
-                    AbsentMembers.content("10.200.0", nodes.size() + 2, random)
-                            .withClaims(List.of(new Claim(block, 1)));
-            nodes.add(
-                    new KnownNode(
-                            NodeRecord.sign(content, identity, saved.cluster().id()),
-                            MemberState.ALIVE,
-                            1));
-            for (int page = 0; page < NamePage.MAX_PAGES && !name.apply(0).isEmpty(); page++) {
+        for (IpPrefix block : members.freeBlocks(count, count > FULL_NODES ? 30 : 26)) {
+            List<List<NamedAddress>> pages = new ArrayList<>();
+            while (pages.size() < NamePage.MAX_PAGES && !name.apply(0).isEmpty()) {
                 List<NamedAddress> names = new ArrayList<>();
                 while (NamePage.fit(names)) {
                     var address =
@@ -125,11 +100,11 @@ final class LimitsBenchmark {
                     names.add(new NamedAddress(name.apply(number++), address));
                 }
                 names.removeLast();
-                pages.add(NamePage.sign(page, 1, names, identity, saved.cluster().id()));
+                pages.add(names);
             }
+            NodeId _ = members.add(block, pages);
         }
-        Files.write(state.resolve("records"), StateFiles.records(saved.cluster(), nodes));
-        Files.write(state.resolve("names"), NamesFile.encode(pages));
+        members.save();
     }
 
     @Test
