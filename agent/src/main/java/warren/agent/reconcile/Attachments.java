@@ -2,7 +2,6 @@
 package warren.agent.reconcile;
 
 import java.io.IOException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -463,20 +462,12 @@ public final class Attachments implements AddressPool, Feature {
     }
 
     private static Path netns(String text) throws RefusedException {
-        if (!isAbsolutePath(text)) {
+        if (!Container.isNamespacePath(text)) {
             throw RefusedException.of(
                     "not the path of a network namespace: " + text,
                     "give an absolute path such as /run/netns/NAME or /proc/PID/ns/net");
         }
         return Path.of(text);
-    }
-
-    public static boolean isAbsolutePath(String text) {
-        try {
-            return Path.of(text).isAbsolute();
-        } catch (InvalidPathException _) { // a NUL, or a character that file names cannot encode
-            return false;
-        }
     }
 
     private AddressPlan.Allocation allocate(Loop.Work<AddressPlan.Allocation> reserving)

@@ -14,8 +14,7 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 
 /// Decodes the other nodes' name pages, up to [ClusterNames#LIMIT]. A node's list stays the same
-/// object while its pages do, so that readers skip unchanged nodes at once. Confined to the gossip
-/// loop.
+/// object while its pages do, so that readers skip unchanged nodes. Confined to the gossip loop.
 @SuppressWarnings("ReferenceEquality") // a node's list of pages is replaced when it changes
 final class DecodedNames {
     private record Node(MemberEntry entry, int size) {}

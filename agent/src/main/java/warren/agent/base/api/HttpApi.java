@@ -49,7 +49,7 @@ public record HttpApi(AgentApi agent) {
     }
 
     private void cni(ServerRequest request, ServerResponse response) throws IOException {
-        CniResponse answer = agent.cni(JsonServer.body(request));
+        CniResponse answer = agent.cni(RequestBodies.of(request));
         byte[] json = answer.json().getBytes(StandardCharsets.UTF_8);
         JsonServer.send(response, answer.isDone() ? 200 : 409, json);
     }
@@ -58,7 +58,7 @@ public record HttpApi(AgentApi agent) {
         return (request, response) -> {
             try {
                 R result =
-                        agent.call(route, route.request().reader().read(JsonServer.body(request)));
+                        agent.call(route, route.request().reader().read(RequestBodies.of(request)));
                 JsonServer.send(response, 200, route.response().writer().apply(result));
             } catch (MalformedJsonException e) {
                 fail(response, 400, e);

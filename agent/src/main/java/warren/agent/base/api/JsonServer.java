@@ -10,7 +10,6 @@ import io.helidon.webserver.http.FilterChain;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http.RoutingRequest;
 import io.helidon.webserver.http.RoutingResponse;
-import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.helidon.webserver.http1.Http1Config;
 import java.io.IOException;
@@ -158,11 +157,6 @@ public final class JsonServer implements AutoCloseable {
     public synchronized void close() {
         closed.countDown();
         server.stop();
-    }
-
-    /// A request's body, which may be empty.
-    public static byte[] body(ServerRequest request) {
-        return RequestBodies.of(request);
     }
 
     /// Sends the response and closes the connection, for clients that read until end of file.

@@ -18,7 +18,7 @@ import warren.control.RefusedException;
 /// memory, so the size limit also applies to all running requests together, apart from the first
 /// [#FREE_BYTES] of each. Only bytes that have arrived count, and no request waits for another.
 /// Thread-safe.
-final class RequestBodies implements Filter {
+public final class RequestBodies implements Filter {
     /// More than an ordinary request has, which is therefore never refused.
     private static final int FREE_BYTES = 8 << 10;
 
@@ -32,7 +32,8 @@ final class RequestBodies implements Filter {
         this.available = new Semaphore(limit);
     }
 
-    static byte[] of(ServerRequest request) {
+    /// A request's body, which may be empty.
+    public static byte[] of(ServerRequest request) {
         return request.context().get(byte[].class).orElse(new byte[0]);
     }
 

@@ -127,7 +127,7 @@ public record CniNetwork(
                     "CNI_IFNAME cannot be \"" + call.ifname() + "\" here",
                     "use letters, digits and _.-, at most 15, as in eth1");
         }
-        if (!Attachments.isAbsolutePath(call.netns())) {
+        if (!Container.isNamespacePath(call.netns())) {
             throw new CniException(
                     Code.VARIABLES, "CNI_NETNS is not an absolute path: " + call.netns(), null);
         }

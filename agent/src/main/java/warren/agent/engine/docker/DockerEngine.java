@@ -23,6 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.api.JsonServer;
+import warren.agent.base.api.RequestBodies;
 import warren.agent.base.config.Settings;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.base.store.NodeFiles;
@@ -416,7 +417,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
 
     private void answer(ServerRequest request, ServerResponse response) throws IOException {
         String method = request.path().path().substring(1);
-        String answer = answer(method, JsonServer.body(request));
+        String answer = answer(method, RequestBodies.of(request));
         JsonServer.send(response, 200, answer.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -58,13 +59,14 @@ final class DockerNames {
             String id,
             DockerContainer container,
             Function<String, Availability> availabilityByKey) {
-        Derived known = previous.get(id);
         Map<String, ContainerNames> names =
-                known != null
-                                && known.container.equals(container)
-                                && isCurrent(known, availabilityByKey)
-                        ? known.names
-                        : derive(id, container, availabilityByKey);
+                Optional.ofNullable(previous.get(id))
+                        .filter(
+                                it ->
+                                        it.container.equals(container)
+                                                && isCurrent(it, availabilityByKey))
+                        .map(Derived::names)
+                        .orElseGet(() -> derive(id, container, availabilityByKey));
         if (names.size() == container.endpoints().size()) {
             derived.put(id, new Derived(container, names));
         }

@@ -2,6 +2,7 @@
 package warren.agent.machine.container;
 
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -183,5 +184,14 @@ public record Container(
 
     static String hostInterface(String name) {
         return NodeNetwork.CONTAINER_LINKS + NameHash.of(name, HASH_BYTES);
+    }
+
+    /// Whether a text can be the path of a network namespace, which must be absolute.
+    public static boolean isNamespacePath(String text) {
+        try {
+            return Path.of(text).isAbsolute();
+        } catch (InvalidPathException _) { // a NUL, or a character that file names cannot encode
+            return false;
+        }
     }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.base.api.JsonServer;
+import warren.agent.base.api.RequestBodies;
 
 @Timeout(120)
 class ActivatedSocketTest {
@@ -34,7 +35,7 @@ class ActivatedSocketTest {
                                                             JsonServer.send(
                                                                     out,
                                                                     200,
-                                                                    JsonServer.body(in))));
+                                                                    RequestBodies.of(in))));
                     ActivatedSocket _ = new ActivatedSocket(listener, driver)) {
                 String response = response(docker);
                 assertTrue(
