@@ -6,23 +6,49 @@ import warren.net.IpAddress;
 
 /// A conntrack entry. Immutable.
 ///
-/// @param responder the source of replies, which differs from the original destination after DNAT
-/// @param initiator the destination of replies, which differs from the original source after SNAT
-/// @param destination the original destination
-/// @param sourcePort the original source port; 0 for a protocol without ports
+/// @param request the packets of the side that has opened the connection, before NAT
+/// @param reply the packets of the other side, before NAT
 /// @param assured whether it has seen traffic in both directions; for TCP, the whole handshake
+/// @param labelled whether it has any conntrack label
+/// @param secondsOpen how long the entry lasts without traffic, if it is a UDP flow or a TCP
+///     connection that can still carry data; otherwise 0
 /// @param key the attributes that identify it to the kernel
 public record Connection(
-        int protocol,
-        IpAddress initiator,
-        IpAddress responder,
-        IpAddress destination,
-        int sourcePort,
-        int destinationPort,
+        Flow request,
+        Flow reply,
         boolean dnat,
         boolean snat,
         boolean assured,
+        boolean labelled,
+        int secondsOpen,
         Key key) {
     /// @param tuple the value of `CTA_TUPLE_ORIG`; not empty
     public record Key(int family, ByteBuffer tuple, int zone) {}
+
+    public int protocol() {
+        return reply.protocol();
+    }
+
+    /// The destination of replies, which differs from the original source after SNAT.
+    public IpAddress initiator() {
+        return reply.destination();
+    }
+
+    /// The source of replies, which differs from the original destination after DNAT.
+    public IpAddress responder() {
+        return reply.source();
+    }
+
+    /// The original destination.
+    public IpAddress destination() {
+        return request.destination();
+    }
+
+    public int sourcePort() {
+        return request.sourcePort();
+    }
+
+    public int destinationPort() {
+        return request.destinationPort();
+    }
 }

@@ -16,6 +16,7 @@ import warren.linux.netlink.NetlinkRequest;
 import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadReader;
 import warren.linux.netlink.PayloadWriter;
+import warren.linux.route.Family;
 import warren.net.IpAddress;
 
 /// Lists and changes the tracked connections of the namespace in which it was opened. Thread-safe.
@@ -29,7 +30,9 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int CTA_TUPLE_REPLY = 2;
     private static final int CTA_STATUS = 3;
     private static final int CTA_PROTOINFO = 4;
+    private static final int CTA_TIMEOUT = 7;
     private static final int CTA_ZONE = 18;
+    private static final int CTA_LABELS = 22;
     private static final int CTA_TUPLE_IP = 1;
     private static final int CTA_TUPLE_PROTO = 2;
     private static final int CTA_IP_V4_SRC = 1;
@@ -40,9 +43,16 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int CTA_PROTO_SRC_PORT = 2;
     private static final int CTA_PROTO_DST_PORT = 3;
     private static final int CTA_PROTOINFO_TCP = 1;
+    private static final int CTA_PROTOINFO_TCP_STATE = 1;
     private static final int CTA_PROTOINFO_TCP_FLAGS_ORIGINAL = 4;
     private static final int CTA_PROTOINFO_TCP_FLAGS_REPLY = 5;
+    private static final int TCP_CONNTRACK_ESTABLISHED = 3;
+    private static final int TCP_CONNTRACK_CLOSE_WAIT = 5;
+    private static final int IPPROTO_TCP = 6;
+    private static final int IPPROTO_UDP = 17;
+    private static final int IPS_SEEN_REPLY = 2;
     private static final int IPS_ASSURED = 4;
+    private static final int IPS_CONFIRMED = 8;
     private static final int IPS_SRC_NAT = 16;
     private static final int IPS_DST_NAT = 32;
 
@@ -81,12 +91,66 @@ public final class ConnectionTable implements AutoCloseable {
         change(request("delete conntrack entry", IPCTNL_MSG_CT_DELETE, identify(connection)));
     }
 
+    /// Adds an entry for a UDP flow, or for an established TCP connection with any sequence
+    /// numbers.
+    ///
+    /// @return false if either direction has an entry already
+    public boolean create(Flow request, int timeoutSeconds) throws IOException {
+        PayloadWriter entry =
+                PayloadWriter.netfilter(Family.of(request.source()).number())
+                        .nested(CTA_TUPLE_ORIG, it -> write(request, it))
+                        .nested(CTA_TUPLE_REPLY, it -> write(request.reversed(), it))
+                        .big32(CTA_TIMEOUT, timeoutSeconds);
+        if (request.protocol() == IPPROTO_TCP) {
+            Consumer<PayloadWriter> state =
+                    tcp -> writeLiberal(tcp.u8(CTA_PROTOINFO_TCP_STATE, TCP_CONNTRACK_ESTABLISHED));
+            // Without a reply, packets would count as new. The kernel refuses a status without
+            // CONFIRMED.
+            entry.big32(CTA_STATUS, IPS_SEEN_REPLY | IPS_ASSURED | IPS_CONFIRMED);
+            entry.nested(CTA_PROTOINFO, info -> info.nested(CTA_PROTOINFO_TCP, state));
+        }
+        int flags = NetlinkConstants.NLM_F_CREATE | NetlinkConstants.NLM_F_EXCL;
+        try {
+            socket.execute(
+                    new NetlinkRequest(
+                            "create conntrack entry",
+                            NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_NEW,
+                            flags,
+                            entry));
+            return true;
+        } catch (NetlinkException e) {
+            if (e.errno() == Errno.EEXIST) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static void write(Flow flow, PayloadWriter tuple) {
+        boolean ipv4 = flow.source().isV4();
+        tuple.nested(
+                CTA_TUPLE_IP,
+                it ->
+                        it.bytes(ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC, flow.source().toBytes())
+                                .bytes(
+                                        ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST,
+                                        flow.destination().toBytes()));
+        tuple.nested(
+                CTA_TUPLE_PROTO,
+                it ->
+                        it.u8(CTA_PROTO_NUM, flow.protocol())
+                                .big16(CTA_PROTO_SRC_PORT, flow.sourcePort())
+                                .big16(CTA_PROTO_DST_PORT, flow.destinationPort()));
+    }
+
+    private static void writeLiberal(PayloadWriter tcp) {
+        tcp.bytes(CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, LIBERAL)
+                .bytes(CTA_PROTOINFO_TCP_FLAGS_REPLY, LIBERAL);
+    }
+
     /// Makes a TCP connection's entry accept any sequence number. Does nothing if it has expired.
     public void ignoreWindows(Connection connection) throws IOException {
-        Consumer<PayloadWriter> flags =
-                tcp ->
-                        tcp.bytes(CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, LIBERAL)
-                                .bytes(CTA_PROTOINFO_TCP_FLAGS_REPLY, LIBERAL);
+        Consumer<PayloadWriter> flags = ConnectionTable::writeLiberal;
         PayloadWriter update =
                 identify(connection)
                         .nested(CTA_PROTOINFO, info -> info.nested(CTA_PROTOINFO_TCP, flags));
@@ -125,34 +189,55 @@ public final class ConnectionTable implements AutoCloseable {
         Tuple reply = new Tuple();
         int status = 0;
         int zone = 0;
+        int timeout = 0;
+        int tcpState = 0;
+        boolean labelled = false;
         for (AttributeReader each = in.attributes(); each.next(); ) {
             switch (each.type()) {
                 case CTA_TUPLE_ORIG -> original = each.bytes();
                 case CTA_TUPLE_REPLY -> reply.read(each.nested());
                 case CTA_STATUS -> status = Integer.reverseBytes(each.u32());
                 case CTA_ZONE -> zone = each.big16();
+                case CTA_TIMEOUT -> timeout = Integer.reverseBytes(each.u32());
+                case CTA_PROTOINFO -> tcpState = tcpState(each.nested());
+                case CTA_LABELS -> labelled = true;
                 default -> {}
             }
         }
-        Tuple request = new Tuple();
-        request.read(PayloadReader.of(original).attributes());
-        if (in.malformed() != null
-                || request.destination == null
-                || reply.source == null
-                || reply.destination == null) {
+        Tuple first = new Tuple();
+        first.read(PayloadReader.of(original).attributes());
+        Flow request = first.toFlow();
+        Flow response = reply.toFlow();
+        if (in.malformed() != null || request == null || response == null) {
             return null;
         }
+        boolean open =
+                request.protocol() == IPPROTO_UDP
+                        || (tcpState >= TCP_CONNTRACK_ESTABLISHED
+                                && tcpState <= TCP_CONNTRACK_CLOSE_WAIT);
         return new Connection(
-                reply.protocol,
-                reply.destination,
-                reply.source,
-                request.destination,
-                request.sourcePort,
-                request.destinationPort,
+                request,
+                response,
                 (status & IPS_DST_NAT) != 0,
                 (status & IPS_SRC_NAT) != 0,
                 (status & IPS_ASSURED) != 0,
+                labelled,
+                open ? timeout : 0,
                 new Connection.Key(family, ByteBuffer.wrap(original), zone));
+    }
+
+    /// 0 for another protocol.
+    private static int tcpState(AttributeReader protocols) {
+        while (protocols.next()) {
+            if (protocols.type() == CTA_PROTOINFO_TCP) {
+                for (AttributeReader fields = protocols.nested(); fields.next(); ) {
+                    if (fields.type() == CTA_PROTOINFO_TCP_STATE) {
+                        return fields.u8();
+                    }
+                }
+            }
+        }
+        return 0;
     }
 
     private static final class Tuple {
@@ -161,6 +246,12 @@ public final class ConnectionTable implements AutoCloseable {
         private int protocol;
         private int sourcePort;
         private int destinationPort;
+
+        @Nullable Flow toFlow() {
+            return source == null || destination == null
+                    ? null
+                    : new Flow(protocol, source, sourcePort, destination, destinationPort);
+        }
 
         void read(AttributeReader parts) {
             while (parts.next()) {

@@ -12,6 +12,7 @@ public final class ProcessCalls {
     private static final int RLIMIT_MEMLOCK = 8;
 
     private static final SystemCall setns = SystemCall.of("setns");
+    private static final SystemCall unshare = SystemCall.of("unshare");
     private static final SystemCall setsid = SystemCall.of("setsid");
     private static final CFunction geteuid = CFunction.of("geteuid");
 
@@ -20,6 +21,11 @@ public final class ProcessCalls {
     /// `setns(2)`: moves only the calling thread, so call it on a platform thread that then exits.
     public static int setns(int fd, int type) {
         return setns.once(fd, type);
+    }
+
+    /// `unshare(2)`: like [#setns], moves only the calling thread.
+    public static int unshare(int flags) {
+        return unshare.once(flags);
     }
 
     /// `setsid(2)`: returns the new session's id.

@@ -70,6 +70,20 @@ public final class NetworkNamespace implements AutoCloseable {
         return open(OWN);
     }
 
+    /// Creates a namespace, which has only a loopback interface.
+    public static NetworkNamespace create() throws NamespaceException {
+        try (NetworkNamespace own = current()) {
+            return own.run(
+                    () -> {
+                        int result = ProcessCalls.unshare(ProcessCalls.CLONE_NEWNET);
+                        if (result < 0) {
+                            throw refused("create a network namespace", -result);
+                        }
+                        return current();
+                    });
+        }
+    }
+
     public NamespaceId id() {
         return id;
     }

@@ -13,6 +13,9 @@ public enum LinkSetting {
     IPV4_SRC_VALID_MARK("ipv4", "src_valid_mark"),
     /// Whether to drop unicast packets that arrive as a link-layer broadcast or multicast.
     IPV4_DROP_UNICAST_IN_L2_MULTICAST("ipv4", "drop_unicast_in_l2_multicast"),
+    /// Whether packets on the link may have loopback addresses.
+    IPV4_ROUTE_LOCALNET("ipv4", "route_localnet"),
+    IPV4_SEND_REDIRECTS("ipv4", "send_redirects"),
     /// Has no meaning for the kernel; programs can use it to mark a link.
     IPV4_TAG("ipv4", "tag"),
     IPV6_DISABLE("ipv6", "disable_ipv6"),

@@ -13,6 +13,7 @@
 #include <linux/netconf.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
@@ -98,6 +99,8 @@ int main(void) {
     C(CTA_IP_V4_DST); C(CTA_IP_V6_SRC); C(CTA_IP_V6_DST); C(CTA_PROTO_NUM); C(IPS_SRC_NAT); C(IPS_DST_NAT);
     C(IPS_ASSURED); C(IPCTNL_MSG_CT_NEW); C(CTA_PROTOINFO); C(CTA_PROTOINFO_TCP);
     C(CTA_PROTOINFO_TCP_FLAGS_ORIGINAL); C(CTA_PROTOINFO_TCP_FLAGS_REPLY);
+    C(CTA_TIMEOUT); C(CTA_LABELS); C(CTA_PROTOINFO_TCP_STATE); C(IPS_SEEN_REPLY); C(IPS_CONFIRMED);
+    C(TCP_CONNTRACK_ESTABLISHED); C(TCP_CONNTRACK_CLOSE_WAIT);
     C(RTM_NEWQDISC); C(RTM_DELQDISC); C(RTM_GETQDISC); C(RTM_NEWTFILTER); C(RTM_DELTFILTER);
     C(RTM_GETTFILTER); C(TCA_KIND); C(TCA_OPTIONS); C(TCA_BPF_FD); C(TCA_BPF_NAME); C(TCA_BPF_FLAGS);
     C(TCA_BPF_FLAGS_GEN); C(TCA_BPF_ID); C(TCA_BPF_FLAG_ACT_DIRECT); C(TCA_CLS_FLAGS_SKIP_HW);

@@ -9,6 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.linux.conntrack.Connection;
+import warren.linux.conntrack.Flow;
 import warren.linux.sockdiag.TcpConnections;
 import warren.net.IpAddress;
 
@@ -31,15 +32,23 @@ final class NamespaceTranslatorTest {
             boolean moves) {
         var flow =
                 new Connection(
-                        protocol,
-                        IpAddress.parse("10.100.0.2"),
-                        IpAddress.parse(replica),
-                        IpAddress.parse(destination),
-                        801,
-                        2049,
+                        new Flow(
+                                protocol,
+                                IpAddress.parse("10.100.0.2"),
+                                801,
+                                IpAddress.parse(destination),
+                                2049),
+                        new Flow(
+                                protocol,
+                                IpAddress.parse(replica),
+                                2049,
+                                IpAddress.parse("10.100.0.2"),
+                                801),
                         true,
                         false,
                         assured,
+                        false,
+                        0,
                         null);
         var update =
                 new AddressTranslator.Update(

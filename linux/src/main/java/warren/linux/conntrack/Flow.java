@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.linux.conntrack;
+
+import warren.net.IpAddress;
+
+/// The addresses and ports of the packets in one direction of a connection. Immutable.
+///
+/// @param sourcePort 0 for a protocol without ports
+public record Flow(
+        int protocol,
+        IpAddress source,
+        int sourcePort,
+        IpAddress destination,
+        int destinationPort) {
+    public Flow reversed() {
+        return new Flow(protocol, destination, destinationPort, source, sourcePort);
+    }
+}
