@@ -107,6 +107,20 @@ final class Arguments {
         return operands.get(index);
     }
 
+    /// Refuses more operands, or other options, than an action of the command takes.
+    ///
+    /// @param count of the operands, including the action
+    void requireOnly(int count, Option... allowed) throws UsageException {
+        if (operands.size() > count) {
+            throw new UsageException("too many arguments for " + operand(0));
+        }
+        for (Option option : subcommand.options()) {
+            if (has(option) && !List.of(allowed).contains(option)) {
+                throw new UsageException(operand(0) + " does not take " + option.name());
+            }
+        }
+    }
+
     @Nullable String optionalOperand(int index) {
         return index < operands.size() ? operands.get(index) : null;
     }

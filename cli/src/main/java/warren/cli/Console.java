@@ -146,6 +146,11 @@ record Console(
         errors().details(List.of(), List.of(remedies));
     }
 
+    /// Prints why a command that succeeded may not do what the user expects.
+    void printWarnings(List<String> warnings) {
+        warnings.forEach(it -> errors().paragraph("warning: ", it));
+    }
+
     /// Prints the agent's reason for a failure.
     void printError(RefusedException refused) {
         errors().print("warren: ", refused.problem());

@@ -37,7 +37,26 @@ final class ContainersCommand {
     /// @param rule null if the container has no access rule
     /// @param shared the container itself if it is shared, and its shared sidecars
     private record Row(
-            ClusterContainer container, @Nullable String rule, List<SharedContainer> shared) {}
+            ClusterContainer container,
+            @Nullable ContainerRule rule,
+            List<SharedContainer> shared) {
+        String allow() {
+            return rule == null ? "*" : Objects.requireNonNullElse(rule.allow(), "?");
+        }
+
+        List<String> networkRules() {
+            return rule == null ? List.of() : rule.networkRules();
+        }
+
+        String origin() {
+            if (rule == null || rule.allow() == null) {
+                return "";
+            }
+            return networkRules().isEmpty()
+                    ? "container"
+                    : "access set " + String.join(",", networkRules());
+        }
+    }
 
     private static int run(Arguments arguments, Console console) throws IOException {
         List<Row> rows = rows(console.agent());
@@ -53,11 +72,9 @@ final class ContainersCommand {
 
     private static List<Row> rows(AgentClient agent) throws IOException {
         List<ClusterContainer> containers = agent.call(Routes.CONTAINERS);
-        Map<List<String>, String> rules = new HashMap<>();
+        Map<List<String>, ContainerRule> rules = new HashMap<>();
         for (ContainerRule rule : agent.call(Routes.RULES)) {
-            rules.put(
-                    List.of(rule.nodeId(), rule.address()),
-                    Objects.requireNonNullElse(rule.allow(), "?"));
+            rules.put(List.of(rule.nodeId(), rule.address()), rule);
         }
         Map<List<String>, List<SharedContainer>> shared =
                 agent.call(Routes.SHARED).stream()
@@ -76,7 +93,8 @@ final class ContainersCommand {
         for (Row row : rows) {
             ObjectNode tree = (ObjectNode) mapper.readTree(row.container.json());
             if (row.rule != null) {
-                tree.put("allow", row.rule);
+                tree.put("allow", row.allow());
+                row.networkRules().forEach(tree.putArray("networkRules")::add);
             }
             if (!row.shared.isEmpty()) {
                 tree.set("shared", mapper.readTree(Message.json(row.shared)));
@@ -100,7 +118,10 @@ final class ContainersCommand {
             columns.put("WITHHELD", it -> String.join(",", it.container.withheld()));
         }
         if (rows.stream().anyMatch(it -> it.rule != null)) {
-            columns.put("ALLOW", it -> Objects.requireNonNullElse(it.rule, "*"));
+            columns.put("ALLOW", Row::allow);
+        }
+        if (rows.stream().anyMatch(it -> !it.networkRules().isEmpty())) {
+            columns.put("RULE FROM", Row::origin);
         }
         if (rows.stream().anyMatch(it -> !it.shared.isEmpty())) {
             columns.put("SHARED", it -> prefixes(it.shared));

@@ -8,19 +8,28 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import warren.control.DeviceRef;
+import warren.control.DeviceReport;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.Durations;
+import warren.control.LimitedDeviceRequest;
 import warren.control.Message;
 import warren.control.NewDevice;
+import warren.control.NodeRef;
 import warren.control.Outcome;
+import warren.control.Remedy;
 import warren.control.Routes;
+import warren.control.text.NameList;
 import warren.control.text.UserText;
 
 /// `warren device add`, `list` and `remove`.
 final class DeviceCommand {
     private static final Option NETWORK =
-            Option.valued("--network", "NAME", "network to join (default: warren)");
+            Option.repeatable("--network", "NAME", "network to join; repeatable (default: warren)");
+    private static final Option REACH =
+            Option.valued(
+                    "--reach", "RULE", "its only destinations, such as wiki:80 (default: all)");
+    private static final Option ALL = Option.flag("--all", "list the devices of all gateways");
     private static final Option PUBLIC_KEY =
             Option.valued("--public-key", "KEY", "the device's own key (default: generate one)");
     private static final Option ENDPOINT =
@@ -32,7 +41,10 @@ final class DeviceCommand {
     private static final Option TTL =
             Option.valued(
                     "--ttl", "DURATION", "time until it is removed, such as 8h (default: never)");
-    private static final List<Option> OF_ADD = List.of(NETWORK, PUBLIC_KEY, ENDPOINT, NO_DNS, TTL);
+    private static final List<Option> OF_ADD =
+            List.of(NETWORK, REACH, PUBLIC_KEY, ENDPOINT, NO_DNS, TTL);
+
+    private static final int NODES_SHOWN = 10;
 
     static final Subcommand COMMAND =
             new Subcommand(
@@ -41,10 +53,12 @@ final class DeviceCommand {
                     List.of("add|list|remove", "[NAME]"),
                     List.of(
                             NETWORK,
+                            REACH,
                             PUBLIC_KEY,
                             ENDPOINT,
                             NO_DNS,
                             TTL,
+                            ALL,
                             Option.IF_NEEDED,
                             Option.JSON),
                     DeviceCommand::run);
@@ -58,6 +72,9 @@ final class DeviceCommand {
             if (arguments.has(option) && !action.equals("add")) {
                 throw new UsageException("only add takes " + option.name());
             }
+        }
+        if (arguments.has(ALL) && !List.of("list", "ls").contains(action)) {
+            throw new UsageException("only list takes --all");
         }
         switch (action) {
             case "add" -> add(arguments, console);
@@ -88,13 +105,21 @@ final class DeviceCommand {
         boolean showsQrCode =
                 !arguments.has(Option.JSON) && request.publicKey() == null && console.isTerminal();
         PrintStream qrCode = showsQrCode ? console.secretErr() : null;
+        List<String> further = arguments.values(NETWORK).stream().skip(1).toList();
         Outcome<NewDevice> outcome =
-                IfNeeded.call(
-                        arguments,
-                        console,
-                        Routes.ADD_DEVICE,
-                        Routes.ADD_DEVICE_IF_NEEDED,
-                        request);
+                further.isEmpty() && !arguments.has(REACH)
+                        ? IfNeeded.call(
+                                arguments,
+                                console,
+                                Routes.ADD_DEVICE,
+                                Routes.ADD_DEVICE_IF_NEEDED,
+                                request)
+                        : IfNeeded.call(
+                                arguments,
+                                console,
+                                Routes.ADD_LIMITED_DEVICE,
+                                Routes.ADD_LIMITED_DEVICE_IF_NEEDED,
+                                new LimitedDeviceRequest(request, further, arguments.value(REACH)));
         NewDevice added = outcome.get();
         out.print(arguments.has(Option.JSON) ? outcome.jsonText() + "\n" : added.configuration());
         if (out.checkError() && outcome.changed()) {
@@ -109,18 +134,30 @@ final class DeviceCommand {
         if (qrCode != null) {
             printQrCode(added.configuration(), qrCode);
         }
+        printSummary(added, further, request.publicKey() == null, console);
+    }
+
+    private static void printSummary(
+            NewDevice added, List<String> further, boolean hasKey, Console console) {
         DeviceStatus device = added.device();
-        console.err()
-                .printf(
-                        "Device %s has the address %s on network %s%s.%n%s%n",
-                        device.name(),
-                        device.address(),
-                        device.network(),
-                        device.expires() == null ? "" : ", until " + device.expires(),
-                        request.publicKey() == null
-                                ? "Its private key is not stored, so this file cannot be shown again."
-                                : "Add its `PrivateKey` to the file's [Interface] section.");
-        added.warnings().forEach(warning -> console.err().println("warning: " + warning));
+        PrintStream err = console.err();
+        err.printf(
+                "Device %s has the address %s on network %s%s.%n",
+                device.name(),
+                device.address(),
+                device.network(),
+                device.expires() == null ? "" : ", until " + device.expires());
+        if (!further.isEmpty()) {
+            err.println("It is also on network " + NameList.all(further) + ".");
+        }
+        if (device.reach() != null) {
+            err.println("It may connect only to: " + device.reach());
+        }
+        err.println(
+                hasKey
+                        ? "Its private key is not stored, so this file cannot be shown again."
+                        : "Add its `PrivateKey` to the file's [Interface] section.");
+        console.printWarnings(added.warnings());
     }
 
     /// In UTF-8 whatever the locale, which is often unset under sudo.
@@ -141,6 +178,10 @@ final class DeviceCommand {
         if (arguments.has(Option.IF_NEEDED)) {
             throw new UsageException("only add and remove take --if-needed");
         }
+        if (arguments.has(ALL)) {
+            listAll(arguments, console);
+            return;
+        }
         List<DeviceStatus> devices = console.agent().call(Routes.DEVICES);
         if (arguments.has(Option.JSON)) {
             console.out().println(Message.jsonText(devices));
@@ -154,7 +195,8 @@ final class DeviceCommand {
                         ">HANDSHAKE",
                         ">RECEIVED",
                         ">SENT",
-                        "EXPIRES");
+                        "EXPIRES",
+                        "REACH");
         for (DeviceStatus device : devices) {
             table.add(
                     device.name(),
@@ -163,9 +205,30 @@ final class DeviceCommand {
                     Quantity.age(device.lastHandshakeSeconds()),
                     Quantity.bytes(device.rxBytes()),
                     Quantity.bytes(device.txBytes()),
-                    Objects.requireNonNullElse(device.expires(), "never"));
+                    Objects.requireNonNullElse(device.expires(), "never"),
+                    Objects.requireNonNullElse(device.reach(), "*"));
         }
         table.print(console.out());
+    }
+
+    private static void listAll(Arguments arguments, Console console) throws IOException {
+        DeviceReport report = console.agent().call(Routes.ALL_DEVICES);
+        if (arguments.has(Option.JSON)) {
+            console.out().println(report.jsonText());
+            return;
+        }
+        Table table = new Table("NAME", "GATEWAY", "ADDRESS", "NETWORK");
+        report.devices()
+                .forEach(it -> table.add(it.name(), it.gateway(), it.address(), it.network()));
+        table.print(console.out());
+        if (!report.outdated().isEmpty()) {
+            console.warn(
+                    "the list lacks the devices of nodes that run version 0.3.0: "
+                            + NameList.of(
+                                    report.outdated().stream().map(NodeRef::name).toList(),
+                                    NODES_SHOWN),
+                    Remedy.of("list the devices on those nodes", "warren device list"));
+        }
     }
 
     private static void remove(Arguments arguments, Console console)

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import warren.control.CancellationReport;
+import warren.control.DeviceReport;
 import warren.control.NodeRef;
 import warren.control.NodeRequest;
 import warren.control.Remedy;
@@ -46,12 +47,19 @@ final class EvictCommand {
             console.printError("eviction cancelled");
             return Exit.FAILED;
         }
+        // The eviction deletes what this node knows about the evicted node.
+        DeviceReport devices =
+                console.ask(Routes.ALL_DEVICES).orElse(new DeviceReport(List.of(), List.of()));
         var route = arguments.has(FORCE) ? Routes.FORCE_EVICT : Routes.EVICT;
         NodeRef evicted = console.agent().call(route, new NodeRequest(wanted));
         SecretStatus status = new SecretProgress(console, json).await(seconds);
         CancellationReport cancelled = CancelledInvitations.byEviction(evicted, console);
+        List<DeviceReport.Device> stranded =
+                devices.devices().stream()
+                        .filter(it -> it.gatewayId().equals(evicted.id()))
+                        .toList();
         if (json) {
-            console.out().println(new Removal(status, cancelled).jsonText());
+            console.out().println(new Removal(status, cancelled, stranded).jsonText());
         } else {
             console.out().println("evicted " + evicted.title());
             if (!status.waiting().isEmpty()) {
@@ -69,10 +77,35 @@ final class EvictCommand {
                     "if this node really was evicted, the cluster ignores this eviction, and `warren status` here stops reporting `evicted`",
                     Remedy.of("check the result on a node that you trust", "warren peers"));
         }
+        warnOfDevices(stranded, devices.outdated().contains(evicted), evicted, console);
         CancelledInvitations.warnAfterEviction(cancelled, console);
         SecretLockouts.warnAfterRotation(console);
         warnOfForgotten(console);
         return Exit.DONE;
+    }
+
+    /// A device sends its DNS queries and its traffic to its gateway, and never learns of an
+    /// eviction.
+    ///
+    /// @param unknown whether the evicted node's release does not publish its devices
+    private static void warnOfDevices(
+            List<DeviceReport.Device> devices, boolean unknown, NodeRef evicted, Console console) {
+        if (devices.isEmpty() && !unknown) {
+            return;
+        }
+        List<String> names = devices.stream().map(DeviceReport.Device::name).distinct().toList();
+        console.warn(
+                unknown
+                        ? "if " + evicted.name() + " was a gateway, its devices still trust it"
+                        : "these devices still trust "
+                                + evicted.name()
+                                + ", which can answer their DNS queries and pose as any service: "
+                                + String.join(", ", names),
+                Remedy.of(
+                        "delete the tunnel on each device, and add the device on another node",
+                        "warren device add NAME"),
+                Remedy.of(
+                        "if the node was compromised, change the passwords that these devices have used through it"));
     }
 
     /// The evicted node may have added nodes that `warren peers` no longer shows.

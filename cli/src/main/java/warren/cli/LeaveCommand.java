@@ -63,7 +63,7 @@ final class LeaveCommand {
         Membership left = outcome.get();
         CancellationReport cancelled = CancelledInvitations.byLeave(left, open);
         if (arguments.has(Option.JSON)) {
-            console.out().println(new Removal(outcome, cancelled).jsonText());
+            console.out().println(new Removal(outcome, cancelled, List.of()).jsonText());
         } else if (!outcome.changed()) {
             console.out().println("This machine is not a node.");
         } else {
@@ -88,6 +88,7 @@ final class LeaveCommand {
     private static String deviceNames(Console console) {
         return console.ask(Routes.DEVICES).orElse(List.of()).stream()
                 .map(DeviceStatus::name)
+                .distinct()
                 .collect(Collectors.joining(", "));
     }
 }

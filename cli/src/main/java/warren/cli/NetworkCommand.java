@@ -72,6 +72,18 @@ final class NetworkCommand {
             console.out().println(removed.jsonText());
         } else if (!removed.changed()) {
             console.out().println("There is no network with that name.");
+        } else {
+            warnOfRules(arguments.operand(1), console);
+        }
+    }
+
+    private static void warnOfRules(String network, Console console) {
+        if (console.ask(Routes.ACCESS).orElse(List.of()).stream()
+                .anyMatch(it -> it.network().equals(network))) {
+            console.errors()
+                    .paragraph(
+                            "note: ",
+                            "the network's rules stay, and apply if you create it again; see `warren access list`");
         }
     }
 

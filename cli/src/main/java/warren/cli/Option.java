@@ -21,6 +21,7 @@ record Option(
                     "--secret-file",
                     "FILE",
                     "use the secret from `warren secret generate`; - for stdin");
+    static final Option NETWORK = valued("--network", "NAME", "its network (default: warren)");
     static final Option NAME = valued("--name", "NAME", "node name (default: the hostname)");
     static final Option ENDPOINT =
             repeatable(

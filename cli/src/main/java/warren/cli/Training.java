@@ -171,6 +171,7 @@ final class Training {
                 "ready",
                 false,
                 List.of("c"),
-                List.of());
+                List.of(),
+                ClusterContainer.Kind.CONTAINER);
     }
 }

@@ -28,7 +28,8 @@ final class DeviceCommandTest extends FakeAgentFixture {
                     7L,
                     2048,
                     1,
-                    "2030-01-02T03:04:05Z");
+                    "2030-01-02T03:04:05Z",
+                    null);
 
     @Test
     void addPrintsOnlyTheFileOnStandardOutput() throws Exception {
@@ -95,8 +96,8 @@ final class DeviceCommandTest extends FakeAgentFixture {
 
         assertEquals(
                 """
-                NAME    ADDRESS     NETWORK  HANDSHAKE  RECEIVED  SENT  EXPIRES
-                laptop  10.100.0.2  warren         7 s   2.0 KiB   1 B  2030-01-02T03:04:05Z
+                NAME    ADDRESS     NETWORK  HANDSHAKE  RECEIVED  SENT  EXPIRES               REACH
+                laptop  10.100.0.2  warren         7 s   2.0 KiB   1 B  2030-01-02T03:04:05Z  *
                 """,
                 run(Exit.DONE, "device list"));
     }

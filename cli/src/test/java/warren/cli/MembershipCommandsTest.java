@@ -93,7 +93,7 @@ final class MembershipCommandsTest {
 
     @Test
     void aForcedLeaveNamesTheDeletedDevices() {
-        var laptop = new DeviceStatus("laptop", "", "", "", null, null, 0, 0, null);
+        var laptop = new DeviceStatus("laptop", "", "", "", null, null, 0, 0, null, null);
         agent.answer(Routes.DEVICES.path(), 200, "[" + laptop.jsonText() + "]");
         agent.answer("/v1/leave", 200, Outcome.changed(MEMBER).jsonText());
         assertEquals("", run(0, "leave", "--force"));

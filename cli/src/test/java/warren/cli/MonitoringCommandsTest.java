@@ -67,7 +67,8 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
                                         "ready",
                                         false,
                                         List.of(),
-                                        List.of()))));
+                                        List.of(),
+                                        ClusterContainer.Kind.CONTAINER))));
         assertEquals(
                 "CONTAINER  NODE  NETWORK  ADDRESS       STATE\ndb         b     shop     10.100.192.2  running\n",
                 run(Exit.DONE, "containers"));
@@ -75,7 +76,8 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
         agent.answer(
                 "/v1/rules",
                 200,
-                Message.jsonText(List.of(new ContainerRule("ab", "10.100.192.2", "web:80"))));
+                Message.jsonText(
+                        List.of(new ContainerRule("ab", "10.100.192.2", "web:80", List.of()))));
         assertTrue(run(Exit.DONE, "containers").endsWith("running  web:80\n"));
         assertTrue(run(Exit.DONE, "containers --json").contains("\"allow\":\"web:80\""));
     }

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 
 final class RepeatedOptionTest extends FakeAgentFixture {
     @Test
-    void aSecondNetworkAddsNoDevice() {
-        run(Exit.USAGE, "device add laptop --network a --network b");
-        assertTrue(err.toString(UTF_8).contains("--network may be given only once"));
+    void aSecondReachAddsNoDevice() {
+        run(Exit.USAGE, "device add laptop --reach a --reach b");
+        assertTrue(err.toString(UTF_8).contains("--reach may be given only once"));
         assertEquals(List.of(), agent.requests());
     }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.control.DeviceReport;
 import warren.control.LaggingNode;
 import warren.control.SecretStatus;
 
@@ -144,7 +145,20 @@ final class SecretCommandsTest {
         assertEquals(0, warren("evict", "bad", "--yes"));
         assertTrue(text(out).startsWith("evicted bad (bb)\nnot yet notified: far;"), text(out));
         assertTrue(agent.requests().get(0).startsWith("GET /v1/peers"));
-        assertTrue(agent.requests().get(1).contains("{\"node\":\"bad\"}"));
+        assertTrue(agent.requests().get(2).contains("{\"node\":\"bad\"}"));
+    }
+
+    @Test
+    void anEvictionNamesOnlyTheDevicesOfThatNode() {
+        agent.answer("/v1/evict", 200, "{\"name\":\"bad\",\"id\":\"bb\"}");
+        agent.answer("/v1/secret", 200, DONE);
+        var devices =
+                List.of(
+                        new DeviceReport.Device("laptop", "bad", "bb", "warren", "10.100.0.2"),
+                        new DeviceReport.Device("phone", "good", "aa", "warren", "10.100.1.2"));
+        agent.answer("/v1/devices/all", 200, new DeviceReport(devices, List.of()).jsonText());
+        assertEquals(0, warren("evict", "bad", "--yes"));
+        assertTrue(text(err).contains("as any service: laptop\n"), text(err));
     }
 
     @Test

@@ -2,6 +2,8 @@
 package warren.control;
 
 import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// A container on any node, as `warren containers` shows it. One on several networks appears once
 /// for each.
@@ -15,6 +17,7 @@ import java.util.List;
 /// @param passesHealthCheck whether the container is ready and is known to have a health check
 /// @param names the short names that lead to the container
 /// @param withheld the names that do not lead to it, because it keeps data and does not hold them
+/// @param kind null if the agent is of version 0.3.0
 public record ClusterContainer(
         String name,
         String node,
@@ -25,10 +28,21 @@ public record ClusterContainer(
         String readiness,
         boolean passesHealthCheck,
         List<String> names,
-        List<String> withheld)
+        List<String> withheld,
+        @Nullable Kind kind)
         implements Message {
+    public enum Kind {
+        CONTAINER,
+        DEVICE,
+        EXPOSED,
+        UNKNOWN
+    }
+
     /// The most specific word for the container's state.
     public String stateText() {
+        if ((kind == Kind.DEVICE || kind == Kind.EXPOSED) && state.equals("running")) {
+            return kind.name().toLowerCase(Locale.ROOT);
+        }
         if (passesHealthCheck) {
             return "healthy";
         }

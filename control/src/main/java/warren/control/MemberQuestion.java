@@ -18,6 +18,7 @@ public record MemberQuestion(Ask ask, String node, @Nullable String target, @Nul
         ACCESS,
         RULES,
         PLACEMENT,
-        INVITATIONS
+        INVITATIONS,
+        CONFIRMATION
     }
 }

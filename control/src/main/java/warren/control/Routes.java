@@ -222,12 +222,50 @@ public final class Routes {
                     object(NetworkReport.class),
                     CHANGE_TIMEOUT);
 
+    public static final Route<Empty, List<NetworkRule>> ACCESS =
+            get("/v1/access", array(NetworkRule.class), QUICK);
+    public static final Route<AccessRequest, Outcome<AccessChange>> SET_ACCESS =
+            post(
+                    "/v1/access/set",
+                    object(AccessRequest.class),
+                    outcome(AccessChange.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<AccessRequest, AccessChange> REMOVE_ACCESS =
+            post(
+                    "/v1/access/remove",
+                    object(AccessRequest.class),
+                    object(AccessChange.class),
+                    CHANGE_TIMEOUT);
+
+    public static final Route<Empty, List<ExposedStatus>> EXPOSED =
+            get("/v1/exposed", array(ExposedStatus.class), QUICK);
+    public static final Route<ExposeRequest, Outcome<ExposedStatus>> ADD_EXPOSED =
+            post(
+                    "/v1/exposed/add",
+                    object(ExposeRequest.class),
+                    outcome(ExposedStatus.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<ExposedRef, ExposedStatus> REMOVE_EXPOSED =
+            post(
+                    "/v1/exposed/remove",
+                    object(ExposedRef.class),
+                    object(ExposedStatus.class),
+                    CHANGE_TIMEOUT);
+
+    public static final Route<Empty, DeviceReport> ALL_DEVICES =
+            get("/v1/devices/all", object(DeviceReport.class), QUICK);
     public static final Route<Empty, List<DeviceStatus>> DEVICES =
             get("/v1/devices", array(DeviceStatus.class), QUICK);
     public static final Route<DeviceRequest, NewDevice> ADD_DEVICE =
             post(
                     "/v1/devices/add",
                     object(DeviceRequest.class),
+                    object(NewDevice.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<LimitedDeviceRequest, NewDevice> ADD_LIMITED_DEVICE =
+            post(
+                    "/v1/devices/add/limited",
+                    object(LimitedDeviceRequest.class),
                     object(NewDevice.class),
                     CHANGE_TIMEOUT);
     public static final Route<DeviceRef, DeviceStatus> REMOVE_DEVICE =
@@ -253,6 +291,14 @@ public final class Routes {
             ifNeeded(ADD_DEVICE, ADD_DEVICE.request(), NewDevice.class);
     public static final Route<DeviceRef, Outcome<DeviceStatus>> REMOVE_DEVICE_IF_NEEDED =
             ifNeeded(REMOVE_DEVICE, REMOVE_DEVICE.request(), DeviceStatus.class);
+
+    public static final Route<LimitedDeviceRequest, Outcome<NewDevice>>
+            ADD_LIMITED_DEVICE_IF_NEEDED =
+                    ifNeeded(ADD_LIMITED_DEVICE, ADD_LIMITED_DEVICE.request(), NewDevice.class);
+    public static final Route<AccessRequest, Outcome<AccessChange>> REMOVE_ACCESS_IF_NEEDED =
+            ifNeeded(REMOVE_ACCESS, REMOVE_ACCESS.request(), AccessChange.class);
+    public static final Route<ExposedRef, Outcome<ExposedStatus>> REMOVE_EXPOSED_IF_NEEDED =
+            ifNeeded(REMOVE_EXPOSED, REMOVE_EXPOSED.request(), ExposedStatus.class);
 
     private Routes() {}
 

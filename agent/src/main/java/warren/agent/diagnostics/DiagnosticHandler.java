@@ -33,7 +33,8 @@ record DiagnosticHandler(
         PortInspector ports,
         Placements placements,
         RuleList ruleList,
-        CancelledInvitations invitations) {
+        CancelledInvitations invitations,
+        RuleConfirmations confirmations) {
     /// How long to wait for the response to a request that is forwarded for another member.
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(800);
 
@@ -56,6 +57,7 @@ record DiagnosticHandler(
             case Request.Access access -> ports.handle(access).json();
             case Request.Rules(var addresses) -> Message.json(ruleList.handle(addresses));
             case Request.Invitations(var evicted) -> Message.json(invitations.handle(evicted));
+            case Request.Confirmation rule -> confirmations.handle(rule).json();
             case Request.Knock(var node, var mayBeBehindNat) ->
                     joinPort.connectTo(member(node), mayBeBehindNat)
                             .toMessage(map.own().name())

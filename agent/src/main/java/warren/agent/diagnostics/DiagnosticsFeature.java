@@ -39,6 +39,7 @@ import warren.agent.membership.peer.PathLoop;
 import warren.agent.membership.websocket.EntryDialing;
 import warren.agent.naming.access.Admissions;
 import warren.agent.naming.names.Names;
+import warren.agent.reconcile.RuleProgress;
 import warren.agent.reconcile.fastpath.FastPathStep;
 import warren.agent.reconcile.gateway.DeviceChecks;
 import warren.cluster.node.NodeId;
@@ -56,6 +57,7 @@ public final class DiagnosticsFeature implements Feature {
     private final NodeMetrics metrics;
     private final RuleList ruleList;
     private final CancelledInvitations invitations;
+    private final RuleConfirmations confirmations;
     private final Explainer explainer;
     private final PathPing ping;
     private final PathMatrix matrix;
@@ -72,6 +74,7 @@ public final class DiagnosticsFeature implements Feature {
             FastPathStep fastPath,
             DeviceChecks devices,
             Supplier<Admissions> admissions,
+            RuleProgress ruleProgress,
             DockerEngine docker,
             Function<NodeId, List<CancelledInvitation>> cancelledInvitations) {
         Host host = core.host();
@@ -88,6 +91,7 @@ public final class DiagnosticsFeature implements Feature {
         var ports = new PortChecks(targets, client, ownPorts);
         this.ruleList = new RuleList(host, map, names, client);
         this.invitations = new CancelledInvitations(client, cancelledInvitations);
+        this.confirmations = new RuleConfirmations(client, ruleProgress);
         EndInspector inspector = new EndInspector(host, map, paths, hostChecks, devices);
         var planner = new ConnectionPlanner(map, names, targets, client);
         var placements = new Placements(client, targets, docker::placement);
@@ -112,7 +116,8 @@ public final class DiagnosticsFeature implements Feature {
                         ownPorts,
                         placements,
                         ruleList,
-                        invitations);
+                        invitations,
+                        confirmations);
         var entryPoint = new EntryPointCheck(host, client, EntryDialing.proxies(core.config()));
         this.doctor =
                 new Doctor(
@@ -137,6 +142,10 @@ public final class DiagnosticsFeature implements Feature {
         registry.addRoute(Routes.MATRIX, matrix::collect);
         registry.addRoute(Routes.PING, request -> ping.ping(request.node()));
         registry.addMetrics(metrics);
+    }
+
+    public RuleConfirmations confirmations() {
+        return confirmations;
     }
 
     public HealthAssessor health() {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Request;
+import warren.agent.machine.container.Protection;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
@@ -28,6 +29,9 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
     /// The number of rules per response, which limits a response to 25 kB.
     private static final int PAGE = 16;
 
+    /// Only several rules together can be longer.
+    private static final int MAX_TEXT = 1500;
+
     /// How many nodes are asked at once, each on its own thread.
     private static final int BATCH = 32;
 
@@ -37,7 +41,7 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
         NetworkMap now = map.get();
         Map<NodeId, List<IpAddress>> byNode = new TreeMap<>();
         for (IpAddress address : names.withRules()) {
-            NodeId owner = now.container(address) == null ? now.owner(address) : null;
+            NodeId owner = now.restricted(address) == null ? now.owner(address) : null;
             NodeId node = Objects.requireNonNullElse(owner, now.own().id());
             byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(address);
         }
@@ -63,11 +67,18 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
                     (responds && host.nanoTime() - deadlineNanos < 0) ? request(node, page) : null;
             responds = found != null;
             if (found == null) {
-                page.forEach(it -> all.add(new ContainerRule(node.toString(), it, null)));
+                page.forEach(
+                        it -> all.add(new ContainerRule(node.toString(), it, null, List.of())));
             } else {
                 found.stream()
                         .filter(it -> page.contains(it.address()))
-                        .map(it -> new ContainerRule(node.toString(), it.address(), it.allow()))
+                        .map(
+                                it ->
+                                        new ContainerRule(
+                                                node.toString(),
+                                                it.address(),
+                                                it.allow(),
+                                                it.networkRules()))
                         .forEach(all::add);
             }
         }
@@ -89,12 +100,23 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
     List<ContainerRule> handle(List<String> addresses) {
         List<String> wanted = addresses.stream().limit(PAGE).toList();
         String self = map.get().own().id().toString();
-        return map.get().local().containers().stream()
-                .filter(it -> it.rule() != null && wanted.contains(it.address().toString()))
+        return map.get().local().restricted().stream()
+                .filter(
+                        it ->
+                                it.protection().hasRules()
+                                        && wanted.contains(it.address().toString()))
                 .map(
                         it ->
                                 new ContainerRule(
-                                        self, it.address().toString(), String.valueOf(it.rule())))
+                                        self,
+                                        it.address().toString(),
+                                        text(it.protection()),
+                                        it.protection().networkRules()))
                 .toList();
+    }
+
+    private static String text(Protection protection) {
+        String text = protection.text();
+        return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + "...";
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import warren.agent.base.config.AgentConfig;
 import warren.agent.base.config.Settings;
+import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.base.store.StateDirectory;
 import warren.agent.diagnostics.status.AddressShortage;
@@ -46,10 +47,14 @@ import warren.agent.reconcile.Pass;
 import warren.agent.reconcile.PeerStep;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.RecordPublisher;
+import warren.agent.reconcile.RuleProgress;
 import warren.agent.reconcile.TrustedSubnets;
 import warren.agent.reconcile.TunnelStep;
+import warren.agent.reconcile.expose.ExposeStep;
 import warren.agent.reconcile.fastpath.FastPathStep;
 import warren.agent.reconcile.gateway.GatewayStep;
+import warren.cluster.network.NetworkCodec;
+import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.probe.Probe;
 import warren.control.Diagnosis;
@@ -70,11 +75,16 @@ final class DataPlane implements Feature {
     final RecordPublisher publisher;
     final Reconciler reconciler;
     final Attachments attachments;
+    final ExposeStep exposed;
+    final RuleProgress ruleProgress;
 
     private final NodeCore core;
     private final NetworkStep networks;
     private final Containers containers;
     private final KeyOwners keyOwners;
+
+    /// As of the last change of the network table. Confined to the gossip loop.
+    private List<NetworkEntry> knownRules = List.of();
 
     DataPlane(NodeCore core, Attacher attacher) throws IOException {
         this.core = core;
@@ -86,6 +96,11 @@ final class DataPlane implements Feature {
         containers = loadContainers(core, attacher);
         RuntimeBackup backup = RuntimeBackup.in(config.runDirectory());
         access = new AccessControl(core.files().directory(), backup, core.self(), host.random());
+        backup.protect(
+                core.files().directory(),
+                NodeFiles.NETWORK_RULES,
+                NetworkCodec::parseFile,
+                "lacks the rules of `warren access` until it reaches another member");
         containers.setEphemeral(core.saved().settings().forgetAfter() != null);
         containers.useClock(host);
         containers.avoid(gossip::pendingPeers);
@@ -111,7 +126,7 @@ final class DataPlane implements Feature {
         keyRotation = new KeyRotation(host, core.files(), gossip, notices::hasConfirmed, period);
 
         var gate = new AdmissionGate(host, map, core.socket(), access::inForce, this::services);
-        names = new Names(core, new NamePublisher(core), gate::await);
+        names = new Names(core, new NamePublisher(core), gate::await, access::isInReach);
         grants = new GrantExchange(core, access, names, gate);
 
         trusted =
@@ -126,13 +141,27 @@ final class DataPlane implements Feature {
                 new FastPathStep(
                         host, core.kernel(), core.cluster(), config.get(Settings.FAST_PATH));
         gateway = new GatewayStep(core, containers);
+        exposed = new ExposeStep(core, containers, backup);
         publisher = new RecordPublisher(core, trusted, containers);
         networks = new NetworkStep(core);
         reconciler = newReconciler(containerStep);
         attachments = new Attachments(core, containerStep, reconciler, access, names);
         core.socket().subscribe(reconciler::receive);
         gossip.names().onChange(reconciler::namesChanged);
-        gossip.networks().onChange(this::wake);
+        gossip.networks().onChange(this::networksChanged);
+        ruleProgress = new RuleProgress(core, reconciler, networks, grants);
+    }
+
+    private void networksChanged() {
+        List<NetworkEntry> rules =
+                core.gossip().networks().table().entries().stream()
+                        .filter(NetworkEntry::concernsRule)
+                        .toList();
+        if (!rules.equals(knownRules)) {
+            knownRules = rules;
+            reconciler.networkRulesChanged();
+        }
+        wake();
     }
 
     private static Containers loadContainers(NodeCore core, Attacher attacher) throws IOException {
@@ -169,7 +198,7 @@ final class DataPlane implements Feature {
         var peers = new PeerStep(core.host(), core.map(), paths, keyRotation, step, access, tunnel);
         var pass =
                 new Pass(
-                        core, publisher, step, networks, access, firewall, peers, gateway,
+                        core, publisher, step, networks, access, firewall, peers, gateway, exposed,
                         fastPath);
         return new Reconciler(core, pass, peers, gateway, grants, step);
     }

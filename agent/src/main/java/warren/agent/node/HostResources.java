@@ -93,6 +93,7 @@ record HostResources(Host host, AgentConfig config, NodeFiles files) {
             filter.remove();
         }
         releasePorts();
+        host.forwarders(config.runDirectory()).retain(Set.of());
         RuntimeBackup.delete(config.runDirectory());
     }
 

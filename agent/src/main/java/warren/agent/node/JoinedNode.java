@@ -14,12 +14,14 @@ import warren.agent.base.store.SavedNode;
 import warren.agent.engine.cni.CniEngine;
 import warren.agent.machine.container.Attacher;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.device.Device;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.kernel.Kernel;
 import warren.agent.machine.metrics.Scrape;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.join.JoinDialer;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.NodeRecord;
 import warren.control.Diagnosis;
 import warren.control.Membership;
@@ -173,6 +175,14 @@ final class JoinedNode implements AutoCloseable {
             NodeRecord responder = welcome.joined().responder();
             components.gossip.connect(responder.id());
             components.reconciler.awaitTunnel(responder);
+            if (components
+                    .dataPlane
+                    .paths
+                    .contact(responder.id())
+                    .isConnected(core.host().instant())) {
+                // The first container must not start without the rules of its network.
+                NetworkTable _ = components.gossip.networks().awaitTable(responder.id());
+            }
         } catch (IOException e) { // the join has succeeded anyway
             LOG.log(Level.WARNING, "cannot wait for the tunnel reason={0}", e.getMessage());
         }
@@ -184,13 +194,20 @@ final class JoinedNode implements AutoCloseable {
     /// @return false if there are peers to tell and none was in contact
     boolean leave(boolean force) throws IOException {
         List<Container> attached = components.dataPlane.attachments.all();
+        int exposed = core.map().get().local().exposed().size();
+        if (exposed > 0 && !force) {
+            throw Diagnosis.of("this node exposes " + exposed + " machine(s)")
+                    .fix("remove them with `warren expose remove NAME`")
+                    .fix("delete them all and leave", "warren leave --force")
+                    .refusal();
+        }
         if (!attached.isEmpty() && !force) {
             throw Diagnosis.of(attached.size() + " container(s) still use this node")
                     .fix("stop them, and run `warren detach NAME` for those attached manually")
                     .fix("disconnect them and leave", "warren leave --force")
                     .refusal();
         }
-        int devices = core.map().get().local().devices().size();
+        long devices = core.map().get().local().devices().stream().filter(Device::isFirst).count();
         if (devices > 0 && !force) {
             throw Diagnosis.of("this node is the gateway of " + devices + " device(s)")
                     .fix("remove them with `warren device remove NAME`")
@@ -204,6 +221,7 @@ final class JoinedNode implements AutoCloseable {
         components.docker.leave(force);
         components.stranded.remember(attached);
         CniEngine.uninstall(core.files());
+        components.reconciler.run(components.dataPlane.exposed::removeAll);
         components.dataPlane.attachments.detachAll(attached.stream().map(Container::name).toList());
         components.secretRotator.stop();
         components.joins.secretFile.stop();

@@ -34,11 +34,14 @@ import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.member.MemberListener;
 import warren.agent.membership.member.SecretRotator;
 import warren.agent.naming.access.AccessFeature;
+import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.discovery.DiscoveryFeature;
+import warren.agent.node.rules.NetworkRuleFeature;
 import warren.agent.node.setup.RepeatedJoin;
 import warren.agent.node.setup.SameSettings;
 import warren.agent.reconcile.Attachments;
 import warren.agent.reconcile.Reconciler;
+import warren.agent.reconcile.expose.ExposeFeature;
 import warren.agent.reconcile.gateway.DeviceFeature;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.ClusterDescriptor;
@@ -69,6 +72,7 @@ final class NodeComponents {
     final DiagnosticsFeature diagnostics;
 
     private final RouteHealth routes;
+    private final NetworkChoice networkChoice;
     private final DeviceFeature devices;
 
     NodeComponents(
@@ -105,9 +109,9 @@ final class NodeComponents {
         gossip.networks().onChange(docker::wake);
         stranded = new StrandedAttachments(core);
         cni = new CniEngine(files, cluster, attachments, gossip.networks());
+        networkChoice = new NetworkChoice(core, dataPlane.names);
         devices =
-                new DeviceFeature(
-                        core, dataPlane.gateway, dataPlane.names, attachments, reconciler);
+                new DeviceFeature(core, dataPlane.gateway, networkChoice, attachments, reconciler);
         clock = new ClockWatch(host, dataPlane.keyRotation::clockWentBack);
         secretRotator =
                 new SecretRotator(
@@ -133,6 +137,7 @@ final class NodeComponents {
                         dataPlane.fastPath,
                         devices.checks(),
                         dataPlane.access::inForce,
+                        dataPlane.ruleProgress,
                         docker,
                         joins.invitations::cancelledBy);
         features().forEach(feature -> feature.register(registry));
@@ -159,6 +164,9 @@ final class NodeComponents {
                 dataPlane.names.publisher(),
                 discovery,
                 devices,
+                new ExposeFeature(
+                        core, dataPlane.exposed, networkChoice, dataPlane.attachments, reconciler),
+                new NetworkRuleFeature(core, networkChoice, diagnostics.confirmations()),
                 new AccessFeature(core.map(), core.filter(), dataPlane.grants),
                 dataPlane.fastPath,
                 diagnostics);

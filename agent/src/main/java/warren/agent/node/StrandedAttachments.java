@@ -47,7 +47,9 @@ final class StrandedAttachments implements Feature {
     /// Call it before the containers are detached.
     synchronized void remember(List<Container> attached) {
         stranded =
-                Stream.concat(remaining().stream(), attached.stream().filter(it -> !it.isDocker()))
+                Stream.concat(
+                                remaining().stream(),
+                                attached.stream().filter(it -> !it.isDocker() && !it.isExposed()))
                         .toList();
         file.trySave(stranded);
     }

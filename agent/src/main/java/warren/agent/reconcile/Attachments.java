@@ -4,6 +4,7 @@ package warren.agent.reconcile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.AddressPool;
 import warren.agent.machine.container.AddressUse;
+import warren.agent.machine.container.AppliedRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerLink;
 import warren.agent.machine.container.ContainerNames;
@@ -22,6 +24,7 @@ import warren.agent.machine.container.Containers;
 import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.container.Lease;
+import warren.agent.machine.container.Protection;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
 import warren.agent.machine.kernel.NodeNetwork;
@@ -32,6 +35,7 @@ import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.LocalNetworks;
 import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.NetworkRules;
 import warren.agent.naming.access.AccessControl;
 import warren.agent.naming.names.Names;
 import warren.cluster.address.AddressPlan;
@@ -113,18 +117,10 @@ public final class Attachments implements AddressPool, Feature {
         return new Detachment(wasAttached);
     }
 
-    private static @Nullable AccessRule rule(@Nullable String text) throws RefusedException {
-        try {
-            return text == null ? null : AccessRule.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw RefusedException.of(String.valueOf(e.getMessage()), null);
-        }
-    }
-
     /// Attaches a container. Blocks if a new address claim must first reach the other nodes.
     private Attachment attach(AttachRequest request, @Nullable String allow, DataSet data)
             throws IOException {
-        AccessRule rule = rule(allow);
+        AccessRule rule = AccessRule.ofRequest(allow);
         IpPrefix wanted = wanted(request.address());
         Path netns = netns(request.netns());
         String ifname = interfaceName(request.ifname());
@@ -334,6 +330,20 @@ public final class Attachments implements AddressPool, Feature {
         return map.get().local().containers();
     }
 
+    /// The containers whose own rule is in force, or would be if they had one. A container that is
+    /// closed until its names are known has a pending rule here.
+    public List<Container> withoutNamedRules() {
+        LocalState local = map.get().local();
+        List<Container> found = new ArrayList<>();
+        for (Container container : local.containers()) {
+            Protection protection = local.protection(container);
+            if (protection.networkRules().stream().allMatch(AppliedRule.DEFAULT::equals)) {
+                found.add(protection.pending() ? container.withPendingRule() : container);
+            }
+        }
+        return found;
+    }
+
     /// Moves an address to its final key, and sets the access rule for [#handOver].
     public void assign(String key, String next, @Nullable AccessRule rule) throws IOException {
         run(
@@ -377,12 +387,37 @@ public final class Attachments implements AddressPool, Feature {
     }
 
     /// Replaces the DNS names of the containers with these keys. The new names resolve before they
-    /// are saved.
+    /// are saved, but only once the rules for those names are in force.
     public void setNames(Map<String, ContainerNames> names) throws IOException {
-        if (step.setNames(names)) {
+        boolean changesRules = changesRules(names);
+        if (changesRules) {
+            run(
+                    () -> {
+                        boolean _ = containers.setNames(names);
+                        reconciler.rulesChanged();
+                        dns.publisher().publish();
+                    });
+        }
+        if (changesRules || step.setNames(names)) {
             reconciler.wake(); // for the resolvers inside the containers
             reconciler.runEvenIfLate(containers::save);
         }
+    }
+
+    private boolean changesRules(Map<String, ContainerNames> names) {
+        NetworkRules rules = map.get().local().networks().rules();
+        if (rules.isEmpty()) {
+            return false;
+        }
+        for (Container container : all()) {
+            ContainerNames next = names.getOrDefault(container.name(), container.names());
+            if (!next.equals(container.names())
+                    && !rules.protection(container.withNames(next))
+                            .equals(rules.protection(container))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

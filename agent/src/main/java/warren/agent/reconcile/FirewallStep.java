@@ -134,9 +134,16 @@ public final class FirewallStep {
                         isolation(map),
                         hostPorts,
                         devices(map),
+                        forwarders(map),
                         admissions.filters(),
                         unusedAddresses(map),
                         marks));
+    }
+
+    private static List<NftRuleset.Forwarder> forwarders(NetworkMap map) {
+        return map.local().exposed().stream()
+                .map(it -> new NftRuleset.Forwarder(Container.hostInterface(it.key()), it.target()))
+                .toList();
     }
 
     private static UnusedAddresses unusedAddresses(NetworkMap map) {
@@ -172,7 +179,8 @@ public final class FirewallStep {
                             device.address(),
                             network,
                             Device.dnsServer(network),
-                            device.expires()));
+                            device.expires(),
+                            device.ownAddress()));
         }
         return new NftRuleset.Devices(devicePort, overlay.separate(), all);
     }

@@ -14,6 +14,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.kernel.Change;
 import warren.agent.machine.kernel.DesiredState;
@@ -247,10 +248,12 @@ public final class KernelStep {
 
     private static NodeNetwork.Port port(NetworkMap map, Container container, Link link) {
         IpAddress address = container.address();
+        ExposedMachine exposed = map.local().machineBehind(container);
         return new NodeNetwork.Port(
                 link,
                 address,
                 NodeAddress.container(map.cluster().id(), address),
-                NodeNetwork.gateways(map.cluster().network().around(address)));
+                NodeNetwork.gateways(map.cluster().network().around(address)),
+                exposed != null && ExposedMachine.isLoopback(exposed.target()));
     }
 }

@@ -20,6 +20,7 @@ import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.AccessControl;
 import warren.agent.naming.access.Admissions;
+import warren.agent.reconcile.expose.ExposeStep;
 import warren.agent.reconcile.fastpath.FastPathStep;
 import warren.agent.reconcile.gateway.GatewayStep;
 import warren.control.Diagnosis;
@@ -60,6 +61,7 @@ public final class Pass {
     private final VxlanStep vxlan;
     private final PeerStep peers;
     private final GatewayStep gateway;
+    private final ExposeStep exposed;
     private final FailClosedStep failClosed;
     private final KernelStep routes;
     private final FastPathStep fastPath;
@@ -76,6 +78,7 @@ public final class Pass {
             FirewallStep firewall,
             PeerStep peers,
             GatewayStep gateway,
+            ExposeStep exposed,
             FastPathStep fastPath) {
         this.host = core.host();
         this.kernel = core.kernel();
@@ -89,6 +92,7 @@ public final class Pass {
         this.vxlan = new VxlanStep(kernel, filter, map);
         this.peers = peers;
         this.gateway = gateway;
+        this.exposed = exposed;
         this.failClosed = new FailClosedStep(host, kernel, filter);
         this.routes = new KernelStep(kernel, vxlan, failClosed);
         this.fastPath = fastPath;
@@ -120,6 +124,7 @@ public final class Pass {
             fastPath.withdrawInherited();
         }
         loadRuleset(planned, admissions, before);
+        networks.rulesLoaded(planned, found);
         if (scope == Scope.RULESET || scope == Scope.TRUST) {
             return true;
         }
@@ -168,9 +173,11 @@ public final class Pass {
         return true;
     }
 
-    /// Reads the kernel's state, and puts the devices and the trusted subnets into the map.
+    /// Reads the kernel's state, and puts the devices and the trusted subnets into the map. Exposed
+    /// machines get their links first, which stay down until the pass has loaded the ruleset.
     private Snapshot readHost() throws IOException {
         gateway.publish();
+        exposed.apply();
         Snapshot snapshot = kernel.snapshot();
         vxlan.publish(snapshot, publisher.findTrusted(new HostNetwork(snapshot)));
         return snapshot;
@@ -291,7 +298,13 @@ public final class Pass {
         return awaitsPeers()
                 || failClosed.isWaiting()
                 || fastPath.isWaiting()
-                || gateway.isWaiting();
+                || gateway.isWaiting()
+                || exposed.isWaiting();
+    }
+
+    /// Whether a full pass is needed at once.
+    boolean isDue() {
+        return host.tunnel().isReplacing() || gateway.isDue() || exposed.isDue();
     }
 
     /// See [LinkAudit#request].

@@ -141,14 +141,20 @@ public final class Reconciler implements ReconcileLoop {
     /// Looks for new clients of this node's access rules, and for claims to its names. Called from
     /// any thread.
     public void namesChanged() {
-        if (containers.hasData()
-                || map.get().local().containers().stream().anyMatch(it -> it.rule() != null)) {
+        if (containers.hasData() || map.get().local().mayHaveRules()) {
             loop.offer(
                     () -> {
                         grantsChanged |= grants.namesChanged();
                         loop.dueBy(host.nanoTime());
                     });
         }
+    }
+
+    /// Applies a change of the networks' rules without the usual gap between passes. Called from
+    /// any
+    /// thread.
+    public void networkRulesChanged() {
+        loop.offer(this::rulesChanged);
     }
 
     private void reschedule() {
@@ -230,7 +236,7 @@ public final class Reconciler implements ReconcileLoop {
         grants.poll(host.nanoTime());
     }
 
-    /// Updates the ruleset after running containers have got their access rules. Their names wait
+    /// Updates the ruleset after the rules of running containers have changed. Their names may wait
     /// for this method, so it leaves the host's firewall and the fast path to a later full pass.
     /// Called on the loop.
     public void rulesChanged() {
@@ -260,10 +266,7 @@ public final class Reconciler implements ReconcileLoop {
             partialPass(Scope.CONTAINERS);
         }
         boolean firewallChanged = schedule.takePoll(nowNanos) && filter.pollChanges();
-        if (firewallChanged
-                || schedule.isFullPassDue(nowNanos)
-                || host.tunnel().isReplacing()
-                || gateway.isDue()) {
+        if (firewallChanged || schedule.isFullPassDue(nowNanos) || pass.isDue()) {
             fullPass();
             schedule.checkEnded(paths.isBusy(), 0, host.nanoTime());
         } else if (schedule.isPassDue(nowNanos) || peers.keyRotation().needsPass(nowNanos)) {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -35,14 +36,18 @@ import warren.agent.machine.tunnel.FakeTunnel;
 import warren.agent.naming.names.Dns;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
+import warren.control.ClusterContainer;
 import warren.control.DeviceRef;
+import warren.control.DeviceReport;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.EndpointRequest;
 import warren.control.InitRequest;
 import warren.control.LeaveRequest;
+import warren.control.LimitedDeviceRequest;
 import warren.control.NetworkRequest;
 import warren.control.NewDevice;
+import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.control.WhyRequest;
@@ -780,5 +785,83 @@ class DevicesTest {
         assertEquals(Devices.MAX, tunnel().state().peers().size());
         assertTrue(db.resolve(last.device().name()).contains(last.device().address()));
         assertEquals("[]", problems());
+    }
+
+    private NewDevice addGuest(String reach, String... furtherNetworks) throws IOException {
+        return api().call(
+                        Routes.ADD_LIMITED_DEVICE,
+                        new LimitedDeviceRequest(named("guest"), List.of(furtherNetworks), reach));
+    }
+
+    @Test
+    void aLimitedDeviceReachesAndResolvesOnlyItsDestinationsOnEachNetwork() throws IOException {
+        api().call(Routes.CREATE_NETWORK, new NetworkRequest("back", "10.100.200.0/24", false));
+        MemoryContainer wiki = MemoryContainer.start(db, "wiki", null, null);
+        MemoryContainer git =
+                MemoryContainer.start(db, "git", IpAddress.parse("10.100.200.2"), null);
+        MemoryContainer.start(db, "a.secret", null, null);
+        IpAddress guest = IpAddress.parse(addGuest("wiki:80, git", "back").device().address());
+        restart();
+        agents.pass(Duration.ofSeconds(10));
+
+        assertEquals(
+                List.of(List.of(wiki.address()), List.of(git.address())),
+                gateway.host().filter().rules().access().limited().stream()
+                        .map(
+                                it ->
+                                        it.permits().stream()
+                                                .flatMap(permit -> permit.sources().stream())
+                                                .toList())
+                        .toList());
+        assertTrue(
+                gateway.resolve(guest, "wiki.warren.internal").contains(wiki.address().toString()));
+        assertTrue(
+                gateway.resolve(guest, "git.back.warren.internal")
+                        .contains(git.address().toString()));
+        String unknown = gateway.resolve(guest, "nothing.warren.internal");
+        for (String name :
+                List.of(
+                        "other",
+                        "gateway",
+                        "a.secret",
+                        "secret",
+                        "a.secret.all",
+                        "other.nearest")) {
+            assertEquals(unknown, gateway.resolve(guest, name + ".warren.internal"), name);
+        }
+        assertTrue(
+                api().call(Routes.WHY, new WhyRequest("guest", "wiki:22"))
+                        .verdict()
+                        .contains("guest may not connect to wiki:22"));
+
+        api().call(Routes.REMOVE_DEVICE, new DeviceRef("guest"));
+        assertEquals(Map.of(), gateway.components().dataPlane.attachments.reserved());
+    }
+
+    @Test
+    void everyNodeListsTheDevicesEvenOfAForgottenGateway() throws IOException {
+        String address = addGuest("none").device().address();
+        agents.pass(Duration.ofSeconds(5));
+        var expected =
+                List.of(
+                        new DeviceReport.Device(
+                                "guest",
+                                "gateway",
+                                gateway.saved().own().id().toString(),
+                                "warren",
+                                address));
+        assertEquals(expected, api().call(Routes.ALL_DEVICES).devices());
+        assertEquals(
+                List.of("device", "running"),
+                db.daemon().call(Routes.CONTAINERS).stream()
+                        .map(ClusterContainer::stateText)
+                        .toList());
+
+        gateway.powerOff();
+        agents.pass(Duration.ofMinutes(1));
+        db.daemon().call(Routes.FORGET, new NodeRequest("gateway"));
+        agents.pass(Duration.ofMinutes(1));
+
+        assertEquals(expected, db.daemon().call(Routes.ALL_DEVICES).devices());
     }
 }

@@ -246,7 +246,8 @@ final class EvictionEndsDamageTest {
                 List.of(
                         new NetworkEntry.Tombstone("back", Long.MAX_VALUE),
                         new NetworkEntry.Definition("front", Long.MAX_VALUE, 1, false));
-        Files.write(a.file("networks"), NetworkCodec.toFile(NetworkTable.EMPTY.merge(saved)));
+        Files.write(
+                a.file("networks"), NetworkCodec.toFile(NetworkTable.EMPTY.merge(saved).entries()));
         a.restart();
         agents.pass(Duration.ofSeconds(10));
         assertEquals(Set.of("front"), networks(a));

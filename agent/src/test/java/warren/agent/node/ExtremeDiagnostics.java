@@ -18,6 +18,7 @@ import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.DiagnosticDatagram;
 import warren.cluster.node.ExtremeValues;
+import warren.control.AccessRequest;
 import warren.control.CancelledInvitation;
 import warren.control.CheckResponse;
 import warren.control.ContainerRule;
@@ -34,6 +35,7 @@ import warren.control.Placement;
 import warren.control.PortReport;
 import warren.control.RefusedException;
 import warren.control.Routes;
+import warren.control.RuleConfirmation;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
 import warren.net.IpAddress;
@@ -83,7 +85,13 @@ final class ExtremeDiagnostics {
     /// Sends one request that the victim must answer, and one with arbitrary arguments.
     void ask(Ask ask) {
         String target = victim.container() + (ask == Ask.ACCESS ? " :65535/udp" : "");
-        send(new MemberQuestion(ask, ask == Ask.WHY ? "" : ids.getLast(), target, null));
+        String node =
+                switch (ask) {
+                    case WHY -> "";
+                    case CONFIRMATION -> "1";
+                    default -> ids.getLast();
+                };
+        send(new MemberQuestion(ask, node, target, null));
         send(
                 new MemberQuestion(
                         ask,
@@ -103,6 +111,7 @@ final class ExtremeDiagnostics {
         Daemon api = victim.daemon();
         api.call(Routes.DOCTOR);
         api.call(Routes.RULES);
+        api.call(Routes.SET_ACCESS, new AccessRequest("unused", "none", null));
         api.call(Routes.CANCELLED_INVITATIONS, new NodeRequest(ids.getLast()));
         api.call(Routes.MATRIX, new MatrixRequest(ids, ids));
         api.call(Routes.WHY, new WhyRequest(null, container.agent().name()));
@@ -147,6 +156,7 @@ final class ExtremeDiagnostics {
             case ACCESS -> record(PortReport.class).json();
             case PLACEMENT -> record(Placement.class).json();
             case KNOCK -> record(CheckResponse.class).json();
+            case CONFIRMATION -> record(RuleConfirmation.class).json();
             case PATHS -> record(MatrixRow.class).json();
             case INVITATIONS -> Message.json(List.of(record(CancelledInvitation.class)));
             case RULES -> Message.json(List.of(record(ContainerRule.class)));

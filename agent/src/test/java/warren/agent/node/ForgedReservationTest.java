@@ -57,7 +57,7 @@ final class ForgedReservationTest {
     @Test
     void itIsCorrectedIfAnEarlierReleaseHasSavedIt() throws IOException {
         a.kill();
-        files().saveNetworks(NetworkTable.EMPTY.merge(List.of(forged)));
+        files().saveNetworks(List.of(forged));
         assertCorrectedAfterRestart();
     }
 

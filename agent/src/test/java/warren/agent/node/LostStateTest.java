@@ -41,10 +41,12 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.store.PendingPeer;
+import warren.control.AccessRequest;
 import warren.control.AttachRequest;
 import warren.control.DataAttachRequest;
 import warren.control.DeviceRequest;
 import warren.control.DialRequest;
+import warren.control.ExposeRequest;
 import warren.control.Finding;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
@@ -146,7 +148,7 @@ class LostStateTest {
                 assertFalse(name.equals("secrets") && problem.line().contains("leave"));
                 Files.copy(b.file(name), a.file(name), StandardCopyOption.REPLACE_EXISTING);
             }
-            case "rules.json", "grants" ->
+            case "rules.json", "grants", "network-rules", "exposed.json" ->
                     assertArrayEquals(backup, Files.readAllBytes(a.file(name)));
             case "node.json" -> runRemedy(problem(name));
             case "pending-peers", "docker-rules" -> {
@@ -199,6 +201,13 @@ class LostStateTest {
                             .call(
                                     Routes.ADD_DEVICE,
                                     new DeviceRequest("laptop", null, null, null, false, null));
+            case "network-rules" ->
+                    a.daemon().call(Routes.SET_ACCESS, new AccessRequest("db", "none", null));
+            case "exposed.json" ->
+                    a.daemon()
+                            .call(
+                                    Routes.ADD_EXPOSED,
+                                    new ExposeRequest("nas", "192.168.9.20", "53/udp", null, null));
             case "rules.json" -> MemoryContainer.start(a, "db", null, "b");
             case "grants" -> {
                 MemoryContainer.start(b, "db", null, "a");

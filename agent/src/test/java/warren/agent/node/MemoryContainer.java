@@ -84,6 +84,13 @@ record MemoryContainer(Agent agent, String key, String name, IpAddress address, 
                 .hostInterface();
     }
 
+    /// Whether the ruleset has a rule for this container, or keeps it closed.
+    boolean isProtected() {
+        AccessFilters filters = agent.host().filter().rules().access();
+        return Stream.concat(filters.targets().stream(), filters.pending().stream())
+                .anyMatch(it -> it.link().equals(link()));
+    }
+
     /// Whether the kernels would deliver a new connection, on any port, if the underlay did. Sends
     /// nothing.
     boolean reaches(MemoryContainer target) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -244,6 +245,9 @@ class NetavarkPluginTest extends PluginTest {
     void aNodeWithoutPeersUsesOnlyNetworksThatItHasLearned() throws IOException {
         agent = agents.join("b", agent);
         agents.network().connect((_, _) -> false);
+        agent.kill();
+        Files.delete(agent.file("networks"));
+        agent.restart();
         fail("create", named("db"), "does not know yet");
         succeed("create", NETWORK);
 

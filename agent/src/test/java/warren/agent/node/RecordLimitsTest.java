@@ -114,7 +114,8 @@ final class RecordLimitsTest {
                         "access-rules",
                         "expiry",
                         "connection-tests",
-                        "name-claims"),
+                        "name-claims",
+                        "network-rules"),
                 peer.capabilities());
         assertEquals(List.of(new VersionCount(peer.version(), 1)), a.status().peerVersions());
 

@@ -60,6 +60,7 @@ final class RouteJsonTest {
         agents.pass(Duration.ofMinutes(2));
         inspectDeadNode(a);
         promote(a);
+        grantAccess(a);
         removeEverything(a, b);
         useSecretFiles();
 
@@ -130,6 +131,25 @@ final class RouteJsonTest {
         post(a, "promote", "{'name':'store'}");
         post(a, "promote", "{'name':'web'}");
         a.daemon().call(Routes.DETACH, new DetachRequest("store"));
+    }
+
+    private void grantAccess(Agents.Agent a) {
+        post(a, "access/set", "{'name':'db','allow':'web:5432,backup'}");
+        post(
+                a,
+                "exposed/add",
+                "{'name':'nas','target':'192.168.9.20','ports':'445','allow':'web'}");
+        post(
+                a,
+                "devices/add/limited",
+                "{'name':'guest','furtherNetworks':['back'],'reach':'web:80'}");
+        post(a, "devices/add/limited/if-needed", "{'name':'guest','reach':'web:80'}");
+        get(a, "access", "exposed", "devices/all", "rules");
+        for (String action : List.of("remove", "remove", "remove/if-needed")) {
+            post(a, "access/" + action, "{'name':'db'}");
+            post(a, "exposed/" + action, "{'name':'nas'}");
+        }
+        post(a, "devices/remove", "{'name':'guest'}");
     }
 
     private void inspectHealthyCluster(Agents.Agent a, Agents.Agent b) {

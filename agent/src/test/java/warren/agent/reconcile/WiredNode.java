@@ -411,11 +411,12 @@ final class WiredNode implements AutoCloseable {
                                         permits)));
         List<IpAddress> local = CONTAINERS.stream().map(IpAddress::parse).toList();
         return rules.isEmpty()
-                ? new Admissions(AccessFilters.NONE, Map.of(), Set.of())
+                ? new Admissions(AccessFilters.NONE, Map.of(), Set.of(), Map.of())
                 : new Admissions(
-                        new AccessFilters(targets, local, List.of(), List.of()),
+                        new AccessFilters(targets, local, List.of(), List.of(), List.of()),
                         Map.of(),
-                        Set.of());
+                        Set.of(),
+                        Map.of());
     }
 
     /// An entry of an access rule, with addresses in place of its name.

@@ -331,14 +331,27 @@ public final class Gossip {
     }
 
     /// Compares [#networks] with peers until [#areNetworksCurrent]. Call it at most once.
-    public void catchUpOnNetworks(long nowNanos) {
+    ///
+    /// @param preferred the member to ask first; null for any
+    public void catchUpOnNetworks(@Nullable NodeId preferred, long nowNanos) {
         timers.begin(nowNanos);
-        parts.networks.catchUp(GossipLayout.CATCH_UP_PAUSE, nowNanos);
+        parts.networks.catchUp(
+                preferred == null ? null : roster.get(preferred),
+                GossipLayout.CATCH_UP_PAUSE,
+                nowNanos);
     }
 
     /// Whether [#networks] has matched a peer's table since the start, or there was no peer to ask.
     public boolean areNetworksCurrent() {
         return parts.networks.isCurrent();
+    }
+
+    /// Exchanges the entries in which [#networks] differs from a member's table.
+    public void compareNetworks(NodeId member, long nowNanos) {
+        MemberEntry peer = roster.get(member);
+        if (peer != null) {
+            parts.networks.compareWith(peer, nowNanos);
+        }
     }
 
     /// Merges an entry into [#networks] and spreads it.

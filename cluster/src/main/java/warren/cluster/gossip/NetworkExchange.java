@@ -57,8 +57,9 @@ final class NetworkExchange {
 
     /// Earlier releases saved entries with any version. Such a network is kept, with the lowest
     /// version that takes no subnet from another network, so that it undoes no removal elsewhere.
+    /// Rules are kept as they are, because the clock may be wrong after a reboot.
     void restore(List<NetworkEntry> saved, long nowNanos) {
-        merge(saved.stream().filter(this::isPlausible).toList(), nowNanos);
+        merge(saved.stream().filter(it -> it.concernsRule() || isPlausible(it)).toList(), nowNanos);
         for (NetworkEntry entry : saved) {
             if (entry instanceof Definition it && !isPlausible(it)) {
                 Definition owner = table.owner(it.subnet());
@@ -108,8 +109,16 @@ final class NetworkExchange {
         }
     }
 
+    /// Repairs a peer's table now, instead of at the next periodic comparison.
+    void compareWith(MemberEntry peer, long nowNanos) {
+        sendDigest(peer, false, nowNanos);
+    }
+
     /// Asks peers for their digests until [#isCurrent].
-    void catchUp(long pause, long nowNanos) {
+    ///
+    /// @param preferred a peer that is known to be reachable and current, and is asked first; null
+    ///     if there is none
+    void catchUp(@Nullable MemberEntry preferred, long pause, long nowNanos) {
         if (context.roster().all().stream().noneMatch(it -> it.state.isListed())) {
             confirmed.set(0, GossipLayout.NETWORK_BUCKETS);
         }
@@ -118,14 +127,18 @@ final class NetworkExchange {
         }
         int[] question = digest().clone();
         question[0] ^= 1; // a peer does not answer a digest that equals its own
-        for (MemberEntry peer :
-                Roster.sample(CATCH_UP_PEERS, neighbours(), null, context.random())) {
+        List<MemberEntry> asked =
+                preferred != null && pause < MAX_CATCH_UP_PAUSE
+                        ? List.of(preferred)
+                        : Roster.sample(CATCH_UP_PEERS, neighbours(), null, context.random());
+        for (MemberEntry peer : asked) {
             sendDigest(peer, false, question, nowNanos);
         }
         context.timers()
                 .at(
                         nowNanos + pause,
-                        (now, _) -> catchUp(Math.min(2 * pause, MAX_CATCH_UP_PAUSE), now));
+                        (now, _) ->
+                                catchUp(preferred, Math.min(2 * pause, MAX_CATCH_UP_PAUSE), now));
     }
 
     boolean isCurrent() {

@@ -8,6 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
+import warren.cluster.network.NetworkEntry.Rule;
 import warren.cluster.network.NetworkEntry.Tombstone;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
@@ -17,13 +18,15 @@ import warren.cluster.store.StateFiles;
 ///
 /// ```
 /// 1 | length (2) | version (8) | subnet (1) | internal (1) | name
-/// 2 | length (2) | version (8) | name
+/// 2 | length (2) | version (8) | name, or NETWORK/NAME of a rule
 /// 3 | length (2) | version (8) | node id (10) | subnets (8)
+/// 4 | length (2) | version (8) | NETWORK/NAME, a space, and the rule
 /// ```
 public final class NetworkCodec {
     private static final int DEFINITION = 1;
     private static final int TOMBSTONE = 2;
     private static final int RESERVATION = 3;
+    private static final int RULE = 4;
     private static final int FILE_KIND = 'w';
     private static final String FILE = "networks file";
 
@@ -40,6 +43,7 @@ public final class NetworkCodec {
                                     .put(it.name().getBytes(US_ASCII)));
             case Tombstone it -> field(TOMBSTONE, body.put(it.key().getBytes(US_ASCII)));
             case Reservation it -> field(RESERVATION, body.put(it.node()).u64(it.subnets()));
+            case Rule it -> field(RULE, body.put((it.key() + " " + it.allow()).getBytes(US_ASCII)));
         };
     }
 
@@ -59,6 +63,7 @@ public final class NetworkCodec {
                         case DEFINITION -> definition(version, body);
                         case TOMBSTONE -> tombstone(version, body);
                         case RESERVATION -> new Reservation(body.id(), version, body.u64());
+                        case RULE -> rule(version, body);
                         default -> null;
                     };
             if (entry != null && body.isDone()) {
@@ -82,11 +87,16 @@ public final class NetworkCodec {
 
     private static @Nullable Tombstone tombstone(long version, WireReader in) {
         String name = new String(in.take(in.remaining()), US_ASCII);
-        return NetworkEntry.isName(name) ? new Tombstone(name, version) : null;
+        return NetworkEntry.isName(name) || Rule.isKey(name) ? new Tombstone(name, version) : null;
     }
 
-    public static byte[] toFile(NetworkTable table) {
-        return toFile(table.entries());
+    private static @Nullable Rule rule(long version, WireReader in) {
+        String[] parts = new String(in.take(in.remaining()), US_ASCII).split(" ", 2);
+        if (parts.length < 2 || !Rule.isValid(parts[0], parts[1])) {
+            return null;
+        }
+        String[] key = parts[0].split("/", 2);
+        return new Rule(key[0], key[1], version, parts[1]);
     }
 
     public static byte[] toFile(List<? extends NetworkEntry> entries) {

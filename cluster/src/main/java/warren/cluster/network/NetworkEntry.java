@@ -2,6 +2,7 @@
 package warren.cluster.network;
 
 import java.util.Set;
+import java.util.regex.Pattern;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
@@ -13,7 +14,7 @@ public sealed interface NetworkEntry {
     /// Isolated subnets are numbered from 1 to this.
     int SUBNETS = 64;
 
-    /// A network's name, or `@` and a node id.
+    /// A network's name, `@` and a node id, or a [Rule#key(String, String)].
     String key();
 
     /// The writer's clock in milliseconds, raised if necessary to exceed the version of the entry
@@ -43,7 +44,48 @@ public sealed interface NetworkEntry {
         }
     }
 
-    /// A removed network.
+    /// An access rule that belongs to a network. The agent interprets the name and the rule.
+    ///
+    /// @param network the name of a named network, or `warren`
+    /// @param name of the containers and devices that the rule protects, or `*`
+    record Rule(String network, String name, long version, String allow) implements NetworkEntry {
+        /// With the longest names, a rule of this length still fits a datagram.
+        public static final int MAX_LENGTH = 700;
+
+        private static final Pattern KEY =
+                Pattern.compile("[\\w.-]{1,63}/([a-z0-9_.-]{1,253}|[*])");
+        private static final Pattern TEXT = Pattern.compile("[ -~]{1," + MAX_LENGTH + "}");
+
+        public Rule {
+            if (!isValid(key(network, name), allow)) {
+                throw new IllegalArgumentException("invalid rule for " + key(network, name));
+            }
+        }
+
+        public static String key(String network, String name) {
+            return network + "/" + name;
+        }
+
+        static boolean isKey(String key) {
+            return KEY.matcher(key).matches();
+        }
+
+        static boolean isValid(String key, String allow) {
+            return isKey(key) && TEXT.matcher(allow).matches();
+        }
+
+        @Override
+        public String key() {
+            return key(network, name);
+        }
+    }
+
+    /// Whether this is a [Rule], or the tombstone of a rule.
+    default boolean concernsRule() {
+        return key().contains("/");
+    }
+
+    /// A removed network or rule.
     record Tombstone(String key, long version) implements NetworkEntry {}
 
     /// The subnets of the Docker networks that were created manually on a node.

@@ -19,13 +19,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
+import warren.cluster.network.NetworkEntry.Rule;
 import warren.cluster.node.LabelledHash;
 import warren.cluster.node.NodeId;
 
-/// The named networks of a cluster: a last-writer-wins map that any member may write. Immutable.
+/// The named networks of a cluster and the networks' access rules: a last-writer-wins map that any
+/// member may write. Immutable.
 public final class NetworkTable {
     /// The most entries of each kind. The oldest are dropped first.
     static final int MAX_PER_KIND = 2048;
+
+    /// The most rules that a command accepts. The rest of [#MAX_PER_KIND] is for rules that nodes
+    /// add concurrently, because dropping a rule would open its containers.
+    public static final int MAX_RULES = 1000;
 
     /// A total order. With equal versions, a tombstone wins over a definition.
     private static final Comparator<NetworkEntry> OLDEST_FIRST =
@@ -36,9 +42,11 @@ public final class NetworkTable {
 
     private final Map<String, NetworkEntry> entries;
     private final Map<Integer, Definition> owners = new HashMap<>();
+    private final List<Rule> rules;
 
     private NetworkTable(Map<String, NetworkEntry> sorted) {
         this.entries = Collections.unmodifiableMap(sorted);
+        this.rules = all(Rule.class).toList();
         all(Definition.class)
                 .sorted(OLDEST_FIRST)
                 .forEach(it -> owners.putIfAbsent(it.subnet(), it));
@@ -60,6 +68,17 @@ public final class NetworkTable {
     /// The named networks, sorted by name, including networks that a [#conflict] disables.
     public List<Definition> definitions() {
         return all(Definition.class).toList();
+    }
+
+    /// Sorted by network, then by name. The rules of a removed network stay.
+    public List<Rule> rules() {
+        return rules;
+    }
+
+    /// Whether the table has this version of an entry, or a later version.
+    public boolean hasReached(String key, long version) {
+        NetworkEntry held = get(key);
+        return held != null && held.version() >= version;
     }
 
     /// The oldest network defined on a subnet; null if there is none.

@@ -26,7 +26,10 @@ public enum Capability {
     CONNECTION_TESTS(5),
     /// Claims the names of its containers that keep data, and withholds them if another node holds
     /// them.
-    NAME_CLAIMS(6);
+    NAME_CLAIMS(6),
+
+    /// Enforces the access rules of networks, and marks its devices among its names.
+    NETWORK_RULES(7);
 
     private final int bit;
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -76,7 +76,7 @@ final class ClusterFuzzTest {
     @FuzzTest
     void networkEntries(byte[] bytes) {
         List<NetworkEntry> entries = NetworkCodec.read(new WireReader(bytes));
-        byte[] file = NetworkCodec.toFile(NetworkTable.EMPTY.merge(entries));
+        byte[] file = NetworkCodec.toFile(NetworkTable.EMPTY.merge(entries).entries());
         if (!NetworkCodec.parseFile(file)
                 .equals(NetworkTable.EMPTY.merge(entries.reversed()).entries())) {
             throw new AssertionError("the saved table depends on the order of its entries");

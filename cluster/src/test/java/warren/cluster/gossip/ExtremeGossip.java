@@ -190,7 +190,13 @@ public final class ExtremeGossip {
     private NetworkEntry network() {
         long version =
                 values.pick(values.number(), Long.MAX_VALUE, now.toEpochMilli() + (1000L << 32));
-        return switch (random.nextInt(3)) {
+        return switch (random.nextInt(4)) {
+            case 3 ->
+                    new NetworkEntry.Rule(
+                            values.pick(NETWORKS),
+                            values.pick("*", "db", "."),
+                            version,
+                            values.pick("none", ",", "a:99999", "\"; flush ruleset"));
             case 0 ->
                     new NetworkEntry.Definition(
                             values.pick(NETWORKS),

@@ -99,7 +99,7 @@ final class NetworksSimulationTest {
         Gossip behind = cluster.nodes().getLast().gossip();
         cluster.says((_, payload) -> payload[1] != GossipLayout.NETWORK_ENTRIES);
         cluster.nodes().getFirst().gossip().publishNetwork(BACK, cluster.now());
-        behind.catchUpOnNetworks(cluster.now());
+        behind.catchUpOnNetworks(null, cluster.now());
         cluster.run(20 * SECOND);
         assertFalse(behind.areNetworksCurrent());
 
@@ -129,5 +129,25 @@ final class NetworksSimulationTest {
         NetworkTable table =
                 NetworkTable.EMPTY.merge(List.of(new Definition("x", Long.MAX_VALUE, 1, false)));
         assertTrue(table.isNews(new Tombstone("x", table.nextVersion("x", 1))));
+    }
+
+    @Test
+    void theMostAndLongestRulesReachANodeThatHasNone() {
+        MemoryCluster cluster = cluster(3, SEED);
+        List<NetworkEntry> rules =
+                IntStream.range(0, NetworkTable.MAX_RULES)
+                        .<NetworkEntry>mapToObj(
+                                i ->
+                                        new NetworkEntry.Rule(
+                                                "n".repeat(63),
+                                                "a".repeat(250) + "%03d".formatted(i),
+                                                1,
+                                                "x".repeat(NetworkEntry.Rule.MAX_LENGTH)))
+                        .toList();
+        cluster.nodes().getFirst().gossip().restoreNetworks(rules, cluster.now());
+        assertTrue(
+                cluster.runUntilTrue(600 * SECOND, () -> allHave(cluster.nodes(), rules)) >= 0,
+                cluster::explain);
+        assertTrue(cluster.largestDatagram() <= Gossip.MAX_DATAGRAM);
     }
 }

@@ -56,10 +56,6 @@ public final class StandInImages {
                 "CMD [\"redis-server\", \"--protected-mode\", \"no\"]");
     }
 
-    public static void socat(Docker docker) {
-        build(docker, "alpine/socat", "usr/bin/socat", "ENTRYPOINT [\"socat\"]");
-    }
-
     /// Builds `traefik:2` or `traefik:3`.
     public static void traefik(Docker docker, int major) {
         build(

@@ -146,6 +146,10 @@ public enum ProblemCode {
     DEVICE_UNREACHABLE(Impact.OTHER),
     DEVICES_FAILED(Impact.OTHER),
     FIREWALL_DROPS_DEVICES(Impact.OTHER),
+
+    // Exposed machines
+    EXPOSE_FAILED(Impact.OTHER),
+    EXPOSED_UNREACHABLE(Impact.OTHER),
     ;
 
     /// What a problem on a node can explain.
@@ -191,6 +195,11 @@ public enum ProblemCode {
 
     public boolean isIn(List<Diagnosis> findings) {
         return findings.stream().anyMatch(this::matches);
+    }
+
+    /// Whether a problem of a pass keeps a new device or exposed machine from working.
+    public static boolean stopsNewTraffic(Diagnosis problem) {
+        return impact(problem) == Impact.TUNNEL || RULESET_OUTDATED.matches(problem);
     }
 
     /// A code of a later release counts as [Impact#OTHER].

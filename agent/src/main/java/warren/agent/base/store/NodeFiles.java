@@ -13,7 +13,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
-import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
@@ -50,6 +49,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `descriptions/`   | a cache of the served containers' labels    | discovery loop          |
 /// | `names`           | a cache of all nodes' container names       | gossip loop             |
 /// | `networks`        | the named networks                          | gossip loop             |
+/// | `network-rules`   | the networks' access rules                  | gossip loop             |
 /// | `used-networks`   | the network that each local subnet is for   | reconcile loop          |
 /// | `addresses`       | claims and allocations                      | reconcile loop          |
 /// | `key-owners`      | which node proved to hold a disputed key    | reconcile loop          |
@@ -57,6 +57,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `leases.json`     | the addresses of stopped Docker containers  | reconcile loop          |
 /// | `devices.json`    | the devices and their gateway's key         | reconcile loop          |
 /// | `device-endpoints`| where each device last connected from       | reconcile loop          |
+/// | `exposed.json`    | the exposed machines                        | reconcile loop          |
 /// | `rules.json`      | the containers' access rules                | reconcile loop          |
 /// | `docker-rules`    | the rules that Docker's containers keep     | Docker loop             |
 /// | `docker-stranded` | Docker connections that `leave` has ended   | leave, `docker enable`  |
@@ -106,12 +107,14 @@ public record NodeFiles(StateDirectory directory) {
     public static final String ABSENCES = "absences";
     public static final String NAMES = "names";
     private static final String NETWORKS = "networks";
+    public static final String NETWORK_RULES = "network-rules";
     public static final String USED_NETWORKS = "used-networks";
     public static final String ADDRESSES = "addresses";
     public static final String KEY_OWNERS = "key-owners";
     public static final String CONTAINERS = "containers.json";
     public static final String DEVICES = "devices.json";
     public static final String DEVICE_ENDPOINTS = "device-endpoints";
+    public static final String EXPOSED = "exposed.json";
     public static final String RULES = "rules.json";
     public static final String DOCKER_RULES = "docker-rules";
     public static final String DOCKER_STRANDED = "docker-stranded";
@@ -320,8 +323,8 @@ public record NodeFiles(StateDirectory directory) {
         return directory.read(NETWORKS) != null;
     }
 
-    public void saveNetworks(NetworkTable table) throws IOException {
-        directory.write(NETWORKS, NetworkCodec.toFile(table));
+    public void saveNetworks(List<NetworkEntry> entries) throws IOException {
+        directory.write(NETWORKS, NetworkCodec.toFile(entries));
     }
 
     /// Deletes the node's files, `records` first: if the machine stops in between, it is no longer
@@ -341,12 +344,14 @@ public record NodeFiles(StateDirectory directory) {
                         ABSENCES,
                         NAMES,
                         NETWORKS,
+                        NETWORK_RULES,
                         USED_NETWORKS,
                         KEY_OWNERS,
                         CONTAINERS,
                         LEASES,
                         DEVICES,
                         DEVICE_ENDPOINTS,
+                        EXPOSED,
                         RULES,
                         GRANTS,
                         COMPOSE_SERVICES,

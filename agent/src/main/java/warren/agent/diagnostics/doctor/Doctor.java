@@ -141,7 +141,7 @@ public record Doctor(
         FastPathStatus fast = fastPath.get();
         boolean asConfigured = fast.active() || fast.mode().equals("off");
         report.add(new CheckResult("fast path", fast.summary(), asConfigured, List.of()));
-        List<Device> all = map().local().devices();
+        List<Device> all = map().local().devices().stream().filter(Device::isFirst).toList();
         if (!all.isEmpty()) {
             report.add(devices.port(all));
         }

@@ -21,6 +21,7 @@ import warren.control.PingReport;
 import warren.control.Placement;
 import warren.control.PortReport;
 import warren.control.Route;
+import warren.control.RuleConfirmation;
 import warren.net.IpAddress;
 
 /// A diagnostic request to another agent, whose response is an `R`. No request changes any state.
@@ -152,6 +153,14 @@ public sealed interface Request<R> {
         }
     }
 
+    /// Asks whether the receiver enforces a version of a network's rule, or of the rule's removal.
+    record Confirmation(String key, long version) implements Request<RuleConfirmation> {
+        @Override
+        public Encoded<RuleConfirmation> encode() {
+            return encoded(Ask.CONFIRMATION, version, key, RuleConfirmation.class);
+        }
+    }
+
     private static <R extends Message> Encoded<R> encoded(
             Ask ask, Object node, @Nullable String target, Class<R> response) {
         return new Encoded<>(
@@ -179,6 +188,7 @@ public sealed interface Request<R> {
                 case RULES -> new Rules(List.of(target.split(",", -1)));
                 case PLACEMENT -> new Locate(target);
                 case INVITATIONS -> new Invitations(NodeId.parse(node));
+                case CONFIRMATION -> new Confirmation(target, Long.parseLong(node));
             };
         } catch (IllegalArgumentException _) {
             throw new MalformedJsonException("invalid address, node ID or port");

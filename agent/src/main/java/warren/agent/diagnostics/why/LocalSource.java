@@ -25,6 +25,7 @@ import warren.agent.machine.container.Readiness;
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.naming.names.Names;
+import warren.agent.reconcile.expose.ExposeProblems;
 import warren.control.Diagnosis;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
@@ -58,10 +59,13 @@ final class LocalSource {
         if (!tester.exists(source)) {
             return WhyReport.failure(ConnectionProblems.missing(source));
         }
+        Container client = tester.container(source);
+        if (client != null && client.isExposed()) {
+            return WhyReport.failure(ExposeProblems.asSource(client.title()));
+        }
         Destinations found = resolver.resolve(source, service).limited(service.name());
         List<WhyReport> parts = new ArrayList<>(List.of(WhyReport.notes(found.notes())));
         List<Connection> connections = found.connections();
-        Container client = tester.container(source);
         String name = found.dnsName();
         take(source, connections.size(), forMember);
         // As for an application, the DNS response waits until access rules admit the source.

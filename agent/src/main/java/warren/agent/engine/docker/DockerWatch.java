@@ -142,7 +142,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
 
     /// Reports the containers that are closed because their access rule is wrong or unknown.
     List<Diagnosis> ruleProblems(long nowNanos) {
-        List<Container> attached = attachments.all();
+        List<Container> attached = attachments.withoutNamedRules();
         DockerRules now = rules;
         missing.update(attached, now.rules().keySet(), nowNanos); // the loop may wait for Docker
         return Stream.concat(
@@ -203,7 +203,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         }
         boolean saved = kept.save();
         inspectionFailure = inventory.failure();
-        missing.update(attachments.all(), rules.rules().keySet(), nowNanos);
+        missing.update(attachments.withoutNamedRules(), rules.rules().keySet(), nowNanos);
         subscription.maintain(nowNanos);
         if (!subscription.isConnected() || !attachments.hasStarted()) {
             return nowNanos + DockerSubscription.RETRY_NANOS;

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import warren.control.RefusedException;
 import warren.control.text.Spelling;
 import warren.control.text.UserText;
 
@@ -74,6 +75,15 @@ public record AccessRule(List<Entry> entries) {
                 words.equals(List.of(NONE))
                         ? List.of()
                         : words.stream().map(AccessRule::entry).distinct().toList());
+    }
+
+    /// Like [#parse], for the text of a request; null for null.
+    public static @Nullable AccessRule ofRequest(@Nullable String text) throws RefusedException {
+        try {
+            return text == null ? null : parse(text);
+        } catch (IllegalArgumentException e) {
+            throw RefusedException.of(String.valueOf(e.getMessage()), null);
+        }
     }
 
     private static Entry entry(String word) {
@@ -147,6 +157,15 @@ public record AccessRule(List<Entry> entries) {
                         + OPTION
                         + " and "
                         + DataSet.OPTION);
+    }
+
+    /// The names that the entries list, without `*`.
+    public List<String> names() {
+        return entries.stream()
+                .filter(it -> !it.isForAnyone())
+                .map(Entry::name)
+                .distinct()
+                .toList();
     }
 
     /// Whether there is no rule, or the rule is `*`.

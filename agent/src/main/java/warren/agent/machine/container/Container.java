@@ -27,7 +27,8 @@ import warren.net.IpAddress;
 ///     an engine moves the interface
 /// @param address its IPv4 address; the IPv6 one is derived from it
 /// @param interfaceName the initial name of its end of the pair
-/// @param rule null if its whole network may connect to it
+/// @param rule its own rule; null if it has none. The rules of its network can replace it, so the
+///     rules in force are a [Protection]
 /// @param rulePending whether the agent does not know its rule, as for a Docker container that it
 ///     has not inspected yet. `rule` is then [AccessRule#CLOSED]
 public record Container(
@@ -120,6 +121,11 @@ public record Container(
         return name.startsWith(CNI_PREFIX);
     }
 
+    /// Whether this is the namespace that forwards to an [ExposedMachine].
+    public boolean isExposed() {
+        return ExposedMachine.isKey(name);
+    }
+
     /// Whether Docker has attached it and has not yet reported its name.
     public boolean isUnnamed() {
         return isDocker() && title().equals(name);
@@ -163,12 +169,12 @@ public record Container(
                 WAITING_PREFIX + NameHash.of(name, HASH_BYTES));
     }
 
-    Container withNames(ContainerNames next) {
+    public Container withNames(ContainerNames next) {
         return new Container(
                 name, next, netns, namespace, address, interfaceName, rule, rulePending);
     }
 
-    Container withPendingRule() {
+    public Container withPendingRule() {
         return new Container(
                 name, names, netns, namespace, address, interfaceName, AccessRule.CLOSED, true);
     }
@@ -182,7 +188,7 @@ public record Container(
         return hostInterface(name);
     }
 
-    static String hostInterface(String name) {
+    public static String hostInterface(String name) {
         return NodeNetwork.CONTAINER_LINKS + NameHash.of(name, HASH_BYTES);
     }
 

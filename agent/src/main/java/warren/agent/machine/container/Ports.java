@@ -53,6 +53,14 @@ public record Ports(List<Protocol> protocols, int first, int last) {
                 && !Collections.disjoint(protocols, other.protocols);
     }
 
+    /// The traffic that both ranges cover, which must overlap.
+    public Ports intersection(Ports other) {
+        return new Ports(
+                protocols.stream().filter(other.protocols::contains).toList(),
+                Math.max(first, other.first),
+                Math.min(last, other.last));
+    }
+
     /// As [#parse] reads it.
     @Override
     public String toString() {

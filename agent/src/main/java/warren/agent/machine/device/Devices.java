@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,12 +39,14 @@ public final class Devices {
     private final StateDirectory directory;
     private final Containers addresses;
     private final String node;
-    private final SortedMap<String, Device> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    /// Each device on its first network, and then on its further networks.
+    private final SortedMap<String, List<Device>> byName =
+            new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     private PrivateKey key;
     private boolean loaded;
 
-    /// The names of removed devices that the file still lists.
+    /// The allocations of removed devices that the file still lists.
     private final Set<String> removed = new HashSet<>();
 
     public Devices(
@@ -59,9 +63,9 @@ public final class Devices {
         return bytes;
     }
 
-    /// Sorted by name.
+    /// Sorted by name. A device appears once for each of its networks.
     public List<Device> all() {
-        return List.copyOf(byName.values());
+        return byName.values().stream().flatMap(List::stream).toList();
     }
 
     /// The private key of the gateway's interface. It never changes while there are devices.
@@ -70,7 +74,7 @@ public final class Devices {
     }
 
     public boolean anyHasExpired(Instant now) {
-        return byName.values().stream().anyMatch(it -> it.hasExpired(now));
+        return byName.values().stream().anyMatch(it -> it.getFirst().hasExpired(now));
     }
 
     /// Reads the file unless that has succeeded, removes expired devices, and repeats a failed
@@ -78,7 +82,7 @@ public final class Devices {
     public void refresh(Instant now) throws IOException {
         load();
         for (Device device : all()) {
-            if (device.hasExpired(now)) {
+            if (device.isFirst() && device.hasExpired(now)) {
                 LOG.log(Level.INFO, "device expired name={0}", device.name());
                 forget(device);
             }
@@ -95,15 +99,18 @@ public final class Devices {
         DevicesFile file = read();
         if (file != null && file.node().equals(node)) {
             key = file.key();
-            file.devices().forEach(device -> byName.put(device.name(), device));
+            file.devices()
+                    .forEach(
+                            device ->
+                                    byName.computeIfAbsent(device.name(), _ -> new ArrayList<>())
+                                            .add(device));
         }
         addresses.matchHeld(Device::isAllocation, allocations());
         loaded = true;
     }
 
     private Map<String, IpAddress> allocations() {
-        return byName.values().stream()
-                .collect(Collectors.toMap(it -> Device.allocation(it.name()), Device::address));
+        return all().stream().collect(Collectors.toMap(Device::allocation, Device::address));
     }
 
     private @Nullable DevicesFile read() throws IOException {
@@ -116,25 +123,28 @@ public final class Devices {
         }
     }
 
-    /// Ignores case. Fails if the file is damaged, because it may list the device.
-    public @Nullable Device find(String name) throws IOException {
+    /// A device on each of its networks; empty if there is no such device. Ignores case. Fails if
+    /// the
+    /// file is damaged, because it may list the device.
+    public List<Device> find(String name) throws IOException {
         load();
-        return byName.get(name);
+        return List.copyOf(byName.getOrDefault(name, List.of()));
     }
 
     /// Refuses a device that [#add] would not accept.
-    public void requireAddable(String name, PublicKey publicKey) throws IOException {
+    public void requireAddable(String name, PublicKey publicKey, int networks) throws IOException {
         load();
         if (!removed.isEmpty()) { // or the name would still have its address, on any network
             save();
         }
-        Device named = byName.get(name);
-        if (named != null) {
+        if (byName.containsKey(name)) {
+            Device named = find(name).getFirst();
             throw RefusedException.of(
                     "this node already has a device named " + named.name(),
                     "choose another name, or run `warren device remove " + named.name() + "`");
         }
-        for (Device other : byName.values()) {
+        List<Device> all = all();
+        for (Device other : all) {
             if (other.publicKey().equals(publicKey)) {
                 throw RefusedException.of(
                         "device " + other.name() + " already has this public key",
@@ -144,17 +154,20 @@ public final class Devices {
         if (publicKey.equals(new X25519().publicKey(key))) {
             throw RefusedException.of("that is the gateway's public key", "give the device's own");
         }
-        if (byName.size() >= MAX) {
+        if (all.size() + networks > MAX) {
             throw RefusedException.of(
                     "this node has " + MAX + " devices, the most it can have",
                     "remove one, or add this one on another node");
         }
     }
 
-    /// Saves a device whose address is allocated. If that fails, it is not added.
-    public void add(Device device) throws IOException {
-        requireAddable(device.name(), device.publicKey());
-        byName.put(device.name(), device);
+    /// Saves a device whose addresses are allocated. If that fails, it is not added.
+    ///
+    /// @param attachments the device on its first network, and then on its further networks
+    public void add(List<Device> attachments) throws IOException {
+        Device device = attachments.getFirst();
+        requireAddable(device.name(), device.publicKey(), attachments.size());
+        byName.put(device.name(), attachments);
         try {
             write();
         } catch (IOException e) {
@@ -167,7 +180,7 @@ public final class Devices {
     /// Removes a device from memory, so that a full disk cannot keep it connected. [#refresh] saves
     /// the change.
     public Device remove(String name) throws IOException {
-        Device device = find(name);
+        Device device = find(name).stream().findFirst().orElse(null);
         if (device == null) {
             throw RefusedException.of(
                     "this node has no device with that name",
@@ -179,8 +192,8 @@ public final class Devices {
     }
 
     private void forget(Device device) {
-        byName.remove(device.name());
-        removed.add(device.name());
+        Objects.requireNonNull(byName.remove(device.name()))
+                .forEach(it -> removed.add(it.allocation()));
     }
 
     /// An address is freed only after its device has left the file.
@@ -190,8 +203,8 @@ public final class Devices {
         } catch (IOException e) {
             throw new ProblemException(DeviceProblems.removalNotSaved(e), e);
         }
-        for (String name : removed) {
-            addresses.release(Device.allocation(name));
+        for (String allocation : removed) {
+            addresses.release(allocation);
         }
         removed.clear();
     }

@@ -1,24 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.firewall.AccessFilters.Permit;
 import warren.agent.machine.firewall.AccessFilters.Target;
 import warren.agent.machine.firewall.NftScript.Hook;
+import warren.agent.machine.firewall.PermitRules.Family;
 import warren.agent.machine.kernel.VxlanInterface;
-import warren.control.text.NameHash;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -39,13 +33,6 @@ final class AccessChains {
 
     private static final int FIRST_EPHEMERAL_PORT = 32768;
 
-    /// More single ports than this for one name go into a set.
-    private static final int FEW_PORTS = 2;
-
-    /// A name that more entries list always has a set, so that its first or last client does not
-    /// change all their chains.
-    private static final int FEW_ENTRIES = 4;
-
     private static final String REPLY_CHAIN = "wr_access";
     private static final String CHAIN = "wr_clients";
     private static final String PENDING_SET = "wr_pending";
@@ -55,17 +42,13 @@ final class AccessChains {
     /// container.
     private static final String TCP_REPLY = "ct direction reply tcp flags & (syn | ack) != syn ";
 
-    private record Family(String match, int version, UnaryOperator<IpAddress> address) {}
+    private static final String RELATED = "ct state related meta l4proto { icmp, icmpv6 } return";
 
     private final NftScript script;
     private final AccessFilters filters;
     private final List<Family> families;
 
-    /// How many entries list each name.
-    private final Map<Clients, Integer> listings = new HashMap<>();
-
-    private final Map<Clients, List<String>> sourceMatches = new HashMap<>();
-    private final Map<List<Permit>, List<String>> portMatches = new HashMap<>();
+    private final PermitRules permits;
 
     /// The interfaces that lead to other nodes.
     private final List<String> nodeLinks;
@@ -83,15 +66,18 @@ final class AccessChains {
                 List.of(
                         new Family("ip", 4, it -> it),
                         new Family("ip6", 6, it -> ipv6(overlay6, it)));
+        this.permits = new PermitRules(script, families, filters);
     }
 
     static IpAddress ipv6(IpPrefix overlay6, IpAddress ipv4) {
         return IpAddress.v6(overlay6.address().high(), overlay6.address().low() | ipv4.low());
     }
 
-    /// The name of the counter of a container's refused packets.
-    static String counter(String link) {
-        return "wr_refused_" + link;
+    /// The name of the counter of a target's refused packets.
+    ///
+    /// @param id see [Target#id]
+    static String counter(String id) {
+        return "wr_refused_" + id;
     }
 
     /// Add it before the rules that accept packets to Warren's interfaces.
@@ -107,10 +93,10 @@ final class AccessChains {
     private void dropSources(String chain, List<IpAddress> sources) {
         for (Family family : families) {
             script.set(
-                    chain + family.version,
-                    "typeof " + family.match + " saddr",
-                    sources.stream().map(family.address));
-            script.add(chain, family.match + " saddr @" + chain + family.version + " $drop");
+                    chain + family.version(),
+                    "typeof " + family.match() + " saddr",
+                    sources.stream().map(family.address()));
+            script.add(chain, family.match() + " saddr @" + chain + family.version() + " $drop");
         }
     }
 
@@ -135,29 +121,20 @@ final class AccessChains {
 
     private void addExemptions(String chain) {
         script.add(chain, "ct status dnat return"); // a published port
-        script.add(chain, "ct state related meta l4proto { icmp, icmpv6 } return");
+        script.add(chain, RELATED);
     }
 
-    /// @param refused the counters' initial values by link; null if the kernel has no named
+    /// @param refused the counters' initial values by [Target#id]; null if the kernel has no named
     ///     counters
     /// @param labels whether the kernel has conntrack labels
     void addFilters(@Nullable Map<String, Long> refused, boolean labels) {
         if (filters.targets().isEmpty()) {
             return;
         }
-        script.set(
-                "wr_protected",
-                "typeof iifname",
-                filters.targets().stream().map(it -> NftScript.quote(it.link())));
+        addEntry(labels);
         if (labels) {
-            script.add(
-                    Hook.EARLY_FORWARD,
-                    "ct state new tcp flags & syn != syn iifname @wr_protected oifname @wr_inside"
-                            + " ct label set "
-                            + PICKED_UP);
             script.add(REPLY_CHAIN, "ct label " + PICKED_UP + " goto " + CHAIN);
         }
-        script.add(Hook.EARLY_FORWARD, "oifname @wr_protected jump " + REPLY_CHAIN);
         addReplies(REPLY_CHAIN);
         script.add(REPLY_CHAIN, "goto " + CHAIN);
         if (!filters.local().isEmpty()) {
@@ -168,48 +145,78 @@ final class AccessChains {
         addExemptions(CHAIN);
         families.forEach(this::addSearch);
         script.add(CHAIN, "$drop");
-        filters.targets().stream()
-                .flatMap(it -> it.permits().stream())
-                .map(Permit::clients)
-                .filter(Objects::nonNull)
-                .forEach(it -> listings.merge(it, 1, Integer::sum));
         filters.targets().forEach(target -> addChain(target, refused));
+    }
+
+    /// Sends the packets for protected containers and devices to their rules.
+    private void addEntry(boolean labels) {
+        List<Target> containers = filters.targets().stream().filter(it -> !it.isDevice()).toList();
+        List<Target> devices = filters.targets().stream().filter(Target::isDevice).toList();
+        if (!containers.isEmpty()) {
+            script.set(
+                    "wr_protected",
+                    "typeof iifname",
+                    containers.stream().map(it -> NftScript.quote(it.link())));
+            if (labels) {
+                script.add(
+                        Hook.EARLY_FORWARD,
+                        "ct state new tcp flags & syn != syn iifname @wr_protected oifname @wr_inside"
+                                + " ct label set "
+                                + PICKED_UP);
+            }
+            script.add(Hook.EARLY_FORWARD, "oifname @wr_protected jump " + REPLY_CHAIN);
+        }
+        if (!devices.isEmpty()) {
+            script.set(
+                    "wr_protected_devices",
+                    "typeof ip daddr",
+                    devices.stream().map(Target::address));
+            script.add(Hook.EARLY_FORWARD, "ip daddr @wr_protected_devices jump " + REPLY_CHAIN);
+        }
+    }
+
+    /// Lets each limited device open connections only to its destinations, and to no port of this
+    /// host but the resolver's. Add it before the rules that accept packets for this host.
+    void addReach() {
+        if (filters.limited().isEmpty()) {
+            return;
+        }
+        script.set(
+                "wr_limited", "typeof ip saddr", filters.limited().stream().map(Target::address));
+        script.add(Hook.EARLY_FORWARD, "ip saddr @wr_limited jump wr_reach");
+        addReplies("wr_reach");
+        script.add("wr_reach", RELATED + "\ngoto wr_reach_");
+        Map<IpAddress, String> chains = new HashMap<>();
+        for (Target device : filters.limited()) {
+            String chain = "wr_reach_" + device.id();
+            chains.put(device.address(), chain);
+            permits.addForDestinations(chain, device.permits());
+            script.add(chain, "$drop");
+        }
+        script.search("wr_reach_", "ip saddr", chains, "$drop");
+
+        script.add(Hook.EARLY_INPUT, "ip saddr @wr_limited jump wr_reach_host");
+        addReplies("wr_reach_host");
+        script.add("wr_reach_host", "ip daddr $gateway return\n$refuse");
     }
 
     private void addSearch(Family family) {
         Map<IpAddress, String> chains = new HashMap<>();
-        filters.targets().forEach(it -> chains.put(family.address.apply(it.address()), chain(it)));
-        String root = "wr_targets" + family.version + "_";
-        script.add(CHAIN, "meta nfproto ipv" + family.version + " goto " + root);
-        script.search(root, family.match + " daddr", chains, "$drop");
+        filters.targets()
+                .forEach(it -> chains.put(family.address().apply(it.address()), chain(it)));
+        String root = "wr_targets" + family.version() + "_";
+        script.add(CHAIN, "meta nfproto ipv" + family.version() + " goto " + root);
+        script.search(root, family.match() + " daddr", chains, "$drop");
     }
 
     private void addChain(Target target, @Nullable Map<String, Long> refused) {
-        Map<Optional<Clients>, List<Permit>> byClients =
-                target.permits().stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        it -> Optional.ofNullable(it.clients()),
-                                        LinkedHashMap::new,
-                                        Collectors.toList()));
-        byClients.forEach(
-                (clients, permits) -> {
-                    List<String> sources =
-                            clients.map(it -> sourceMatches.computeIfAbsent(it, this::addSources))
-                                    .orElse(List.of(""));
-                    if (sources.isEmpty()) {
-                        return; // no client has the name
-                    }
-                    for (String port : portMatches.computeIfAbsent(permits, this::addPorts)) {
-                        sources.forEach(it -> script.add(chain(target), it + port + "return"));
-                    }
-                });
+        permits.addForSources(chain(target), target.permits());
         addOwnConnections(target);
         if (refused == null) {
             script.add(chain(target), "$drop");
         } else {
-            script.counter(counter(target.link()), refused.getOrDefault(target.link(), 0L));
-            script.add(chain(target), "counter name " + counter(target.link()) + " drop");
+            script.counter(counter(target.id()), refused.getOrDefault(target.id(), 0L));
+            script.add(chain(target), "counter name " + counter(target.id()) + " drop");
         }
     }
 
@@ -235,74 +242,15 @@ final class AccessChains {
                             .map(
                                     span ->
                                             "tcp dport != "
-                                                    + range(span.getMin(), span.getMax())
+                                                    + PermitRules.range(
+                                                            span.getMin(), span.getMax())
                                                     + " ")
                             .collect(Collectors.joining());
             script.add(chain(target), TCP_REPLY + outside + "return");
         }
     }
 
-    private static String range(int first, int last) {
-        return first + (first == last ? "" : "-" + last);
-    }
-
-    /// Returns the matches for a name's clients. A rarely listed name with one address gets no set,
-    /// because the kernel finds sets in a list, so there should be few.
-    private List<String> addSources(Clients clients) {
-        List<IpAddress> addresses = clients.addresses();
-        boolean hasSet = addresses.size() > 1 || listings.getOrDefault(clients, 0) > FEW_ENTRIES;
-        List<String> matches = new ArrayList<>();
-        for (Family family : families) {
-            String field = family.match + " saddr ";
-            if (hasSet) {
-                String set = "wr_from" + family.version + "_" + clients.key();
-                script.admittingSet(
-                        set, "typeof " + field.strip(), addresses.stream().map(family.address));
-                matches.add(field + "@" + set + " ");
-            } else {
-                addresses.forEach(it -> matches.add(field + family.address.apply(it) + " "));
-            }
-        }
-        return matches;
-    }
-
-    /// Returns the matches for the ports that a rule lists for one name.
-    private List<String> addPorts(List<Permit> permits) {
-        if (permits.stream().anyMatch(it -> it.protocols().isEmpty())) {
-            return List.of("");
-        }
-        List<Permit> single =
-                permits.stream().filter(it -> it.firstPort() == it.lastPort()).toList();
-        if (single.size() <= FEW_PORTS) {
-            return permits.stream().map(this::portMatch).toList();
-        }
-        List<String> ports =
-                single.stream()
-                        .flatMap(
-                                it ->
-                                        it.protocols().stream()
-                                                .map(name -> name + " . " + it.firstPort()))
-                        .toList();
-        String set = "wr_ports_" + NameHash.of(ports.toString(), 8);
-        script.set(set, "type inet_proto . inet_service", ports.stream());
-        return Stream.concat(
-                        Stream.of("meta l4proto . th dport @" + set + " "),
-                        permits.stream()
-                                .filter(it -> it.firstPort() != it.lastPort())
-                                .map(this::portMatch))
-                .toList();
-    }
-
-    private String portMatch(Permit permit) {
-        String ports = " dport " + range(permit.firstPort(), permit.lastPort()) + " ";
-        if (permit.protocols().size() == 1) {
-            return permit.protocols().getFirst() + ports;
-        }
-        script.set("wr_transports", "typeof meta l4proto", Stream.of("tcp", "udp"));
-        return "meta l4proto @wr_transports th" + ports;
-    }
-
     private static String chain(Target target) {
-        return "wr_rule_" + target.link();
+        return "wr_rule_" + target.id();
     }
 }

@@ -19,12 +19,13 @@ final class DeviceRules {
         script.set(
                 "wr_devices",
                 "typeof ip saddr",
-                devices.all().stream().map(NftRuleset.DeviceFilter::address));
+                devices.all().stream().map(NftRuleset.DeviceFilter::ownAddress));
         script.add(Hook.PREROUTING, "iifname " + LINK + " goto " + chain);
         script.add(chain, "ip saddr != @wr_devices $drop");
         addExpiry(script, devices.all());
 
         IpPrefix isolated = devices.isolated();
+        addTranslation(script, devices);
         for (IpPrefix network : networks(devices)) {
             // The default network's prefix contains the isolated ones.
             String except =
@@ -34,6 +35,35 @@ final class DeviceRules {
             script.add(chain, except + "ip saddr %1$s ip daddr %1$s accept".formatted(network));
         }
         script.add(chain, "$drop");
+    }
+
+    /// Gives a device's packets its address on the destination's network, and undoes that for the
+    /// packets to the device. This happens outside conntrack, so that all other rules see an
+    /// ordinary
+    /// member of that network.
+    private static void addTranslation(NftScript script, NftRuleset.Devices devices) {
+        List<NftRuleset.DeviceFilter> further =
+                devices.all().stream().filter(it -> !it.address().equals(it.ownAddress())).toList();
+        if (further.isEmpty()) {
+            return;
+        }
+        script.add("wr_from_device", "jump wr_device_source");
+        script.add(Hook.POSTROUTING, "oifname " + LINK + " jump wr_device_destination");
+        IpPrefix isolated = devices.isolated();
+        for (NftRuleset.DeviceFilter each : further) {
+            String except =
+                    isolated == null || isolated.contains(each.network())
+                            ? ""
+                            : " ip daddr != " + isolated;
+            script.add(
+                    "wr_device_source",
+                    "ip saddr %s ip daddr %s%s ip saddr set %s return"
+                            .formatted(each.ownAddress(), each.network(), except, each.address()));
+            script.add(
+                    "wr_device_destination",
+                    "ip daddr %s ip daddr set %s return"
+                            .formatted(each.address(), each.ownAddress()));
+        }
     }
 
     /// The kernel enforces expiry, so that it does not depend on a running agent. Until the first

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.kernel.NodeNetwork;
 import warren.linux.conntrack.ConnectionTable;
 import warren.net.IpAddress;
 
@@ -27,7 +28,8 @@ final class InheritedFlows {
 
     private final Conntrack conntrack;
 
-    /// The containers' addresses in the last ruleset, by link; null before the first, whose
+    /// The addresses in the last ruleset, by [AccessFilters.Target#id]; null before the first,
+    /// whose
     /// containers already run.
     private @Nullable Map<String, List<IpAddress>> known;
 
@@ -44,6 +46,7 @@ final class InheritedFlows {
     /// @throws IOException if the new containers must not start; the next call tries again
     void forget(NftRuleset loaded) throws IOException {
         Set<IpAddress> required = newAddresses(loaded, loaded.access().targets());
+        required.addAll(newAddresses(loaded, loaded.access().limited()));
         Set<IpAddress> all = newAddresses(loaded, loaded.access().pending());
         all.addAll(required);
         try {
@@ -64,7 +67,12 @@ final class InheritedFlows {
         loaded.containers().forEach(it -> now.put(it.link(), it.addresses()));
         // The source filter of a container with an address conflict has no address.
         Stream.concat(loaded.access().targets().stream(), loaded.access().pending().stream())
-                .forEach(it -> now.put(it.link(), List.of(it.address())));
+                .forEach(it -> now.put(it.id(), List.of(it.address())));
+        for (NftRuleset.DeviceFilter device : loaded.devices().all()) {
+            now.put(
+                    AccessFilters.Target.id(NodeNetwork.DEVICE_LINK, device.address()),
+                    List.of(device.address()));
+        }
         known = now;
     }
 
@@ -72,7 +80,7 @@ final class InheritedFlows {
         Set<IpAddress> added = new HashSet<>();
         for (AccessFilters.Target target : targets) {
             if (known != null
-                    && !known.getOrDefault(target.link(), List.of()).contains(target.address())) {
+                    && !known.getOrDefault(target.id(), List.of()).contains(target.address())) {
                 added.add(target.address());
                 added.add(AccessChains.ipv6(loaded.overlay().getLast(), target.address()));
             }

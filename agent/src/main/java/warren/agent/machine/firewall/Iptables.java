@@ -58,6 +58,12 @@ record Iptables(String program) {
         return List.of(dnsRule("udp", port), dnsRule("tcp", port));
     }
 
+    /// The rule that admits an exposed machine's packets, in case that machine is this host.
+    static String forwarderRule(NftRuleset.Forwarder forwarder) {
+        return "-A %s -d %s/32 -i %s -j ACCEPT"
+                .formatted(INPUT.ours, forwarder.target(), forwarder.link());
+    }
+
     private static String dnsRule(String protocol, int port) {
         return "-A %s -d %s/32 -p %3$s -m %3$s --dport %4$d -j ACCEPT"
                 .formatted(INPUT.ours, NodeNetwork.GATEWAY_IPV4, protocol, port);

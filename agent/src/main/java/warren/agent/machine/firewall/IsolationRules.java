@@ -8,6 +8,8 @@ import warren.net.IpPrefix;
 /// What containers may reach: their own network. Other networks are refused with an ICMP error, so
 /// that clients do not wait for a timeout.
 final class IsolationRules {
+    static final String CHAIN = "wr_isolation";
+
     private IsolationRules() {}
 
     /// Docker gives each container a second interface on its gateway bridge, which must not become
@@ -44,24 +46,23 @@ final class IsolationRules {
     /// A node without isolated containers filters too, because the other node's ruleset may have
     /// been flushed.
     private static void addNetworks(NftScript script, NftRuleset.Isolation isolation) {
-        String chain = "wr_isolation";
-        script.add(Hook.EARLY_FORWARD, "jump " + chain);
+        script.add(Hook.EARLY_FORWARD, "jump " + CHAIN);
         for (IpPrefix network : isolation.here()) {
-            script.add(chain, between(network, network, network) + " return");
+            script.add(CHAIN, between(network, network, network) + " return");
         }
         for (IpPrefix network : isolation.internal()) {
             for (String end : List.of("saddr", "daddr")) {
                 script.add(
-                        chain,
+                        CHAIN,
                         "%s %s %s $refuse".formatted(NftScript.family(network), end, network));
             }
         }
         for (IpPrefix range : isolation.all()) {
             String overlay = range.address().isV4() ? "$overlay4" : "$overlay6";
-            script.add(chain, between(range, range, overlay) + " $refuse");
-            script.add(chain, between(range, overlay, range) + " $refuse");
+            script.add(CHAIN, between(range, range, overlay) + " $refuse");
+            script.add(CHAIN, between(range, overlay, range) + " $refuse");
             if (!range.address().isV4()) {
-                script.add(chain, between(range, "$nodes", range) + " $refuse");
+                script.add(CHAIN, between(range, "$nodes", range) + " $refuse");
             }
         }
     }

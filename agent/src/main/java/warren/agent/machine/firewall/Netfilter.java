@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Container;
 import warren.control.Diagnosis;
 import warren.linux.netfilter.NftChanges;
 
@@ -62,7 +64,13 @@ public final class Netfilter implements PacketFilter {
         if (missing().contains(NftFeature.PORT_REWRITING)) { // see ResolverRules
             nodeRules.addAll(Iptables.dnsRules(ContainerDnsRules.PORT));
         }
+        wanted.forwarders().forEach(it -> nodeRules.add(Iptables.forwarderRule(it)));
         inherited.forget(wanted);
+    }
+
+    @Override
+    public void trackOpenFlows(List<Container> containers) throws IOException {
+        new OpenFlows(Objects.requireNonNull(ruleset).overlay()).track(containers);
     }
 
     @Override
@@ -102,8 +110,8 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
-    public Map<String, Long> refused(List<String> links) {
-        return table.refused(links);
+    public Map<String, Long> refused(List<String> targets) {
+        return table.refused(targets);
     }
 
     @Override

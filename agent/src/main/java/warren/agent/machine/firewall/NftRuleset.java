@@ -42,6 +42,7 @@ public record NftRuleset(
         Isolation isolation,
         HostPorts hostPorts,
         Devices devices,
+        List<Forwarder> forwarders,
         AccessFilters access,
         UnusedAddresses unused,
         FailClosedMarks marks) {
@@ -127,8 +128,16 @@ public record NftRuleset(
     /// @param network the prefix of the device's network
     /// @param dnsServer where it sends DNS queries
     /// @param expires null if it does not
+    /// @param ownAddress the address that the device itself uses for `address`
     public record DeviceFilter(
-            IpAddress address, IpPrefix network, IpAddress dnsServer, @Nullable Instant expires) {}
+            IpAddress address,
+            IpPrefix network,
+            IpAddress dnsServer,
+            @Nullable Instant expires,
+            IpAddress ownAddress) {}
+
+    /// The link of a namespace that forwards to an exposed machine, and that machine's address.
+    public record Forwarder(String link, IpAddress target) {}
 
     /// @param tunnel the UDP port of the tunnel's device
     /// @param probes the UDP port of the agent's socket for probes
@@ -186,12 +195,16 @@ public record NftRuleset(
         if (ports.webSocketOnly) {
             TransportRules.closeUdp(script);
         }
+        if (nat) {
+            ForwarderRules.add(script, forwarders, !isolation.internal.isEmpty());
+        }
         IsolationRules.addForwarding(script, isolation, !containers.isEmpty());
         TransitRules.add(script, borrowed);
         if (!containers.isEmpty()) {
             rules.addPending();
         }
         rules.addFilters(counted ? refused : null, !missing.contains(NftFeature.CONNECTION_LABELS));
+        rules.addReach();
         if (counted) {
             CounterPair.addUnderlay(script, ports.relay != 0, senders, devices);
         }
@@ -237,6 +250,7 @@ public record NftRuleset(
                         isolation,
                         hostPorts,
                         devices,
+                        other.forwarders,
                         other.access,
                         other.unused,
                         marks));
@@ -296,6 +310,7 @@ public record NftRuleset(
         all.add("vxlan " + senders.sorted().toList());
         containers.forEach(it -> all.add("container " + it.link + " " + it.addresses));
         devices.all.forEach(it -> all.add("device " + it.address + " " + it.expires));
+        forwarders.forEach(it -> all.add("exposed " + it.link + " " + it.target));
         if (!access.equals(AccessFilters.NONE)) {
             all.add("access " + access.digest());
         }

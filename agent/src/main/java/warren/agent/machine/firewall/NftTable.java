@@ -42,6 +42,7 @@ final class NftTable implements AutoCloseable {
                     NftRuleset.Isolation.NONE,
                     new HostPorts(List.of(), List.of(), 1, 4),
                     NftRuleset.Devices.NONE,
+                    List.of(),
                     AccessFilters.NONE,
                     UnusedAddresses.NONE,
                     FailClosedMarks.ALL);
@@ -132,7 +133,7 @@ final class NftTable implements AutoCloseable {
 
     private void replace(NftRuleset wanted) throws IOException {
         List<String> links =
-                wanted.access().targets().stream().map(AccessFilters.Target::link).toList();
+                wanted.access().targets().stream().map(AccessFilters.Target::id).toList();
         host = HostFilters.find(nftables());
         hasFlowtable = nftables().hasFlowtable();
         missesLegacyFilters = false;

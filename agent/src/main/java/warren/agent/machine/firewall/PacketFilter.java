@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Container;
 import warren.control.Diagnosis;
 
 /// Manages the host's packet filters: loads Warren's nftables ruleset, and lets overlay traffic
@@ -30,6 +31,9 @@ public interface PacketFilter extends AutoCloseable {
     ///
     /// @throws IOException with advice; the previous rules may still apply, see [#isRulesetLoaded]
     void applyRuleset(NftRuleset wanted) throws IOException;
+
+    /// See [OpenFlows]. Call it after [#applyRuleset].
+    void trackOpenFlows(List<Container> containers) throws IOException;
 
     /// Whether the last ruleset is loaded, and nothing in nftables has changed since.
     boolean isRulesetLoaded();
@@ -57,10 +61,10 @@ public interface PacketFilter extends AutoCloseable {
     /// Reports required traffic that this host's packet filters drop. Called on any thread.
     List<Diagnosis> drops();
 
-    /// The packets that access rules have refused, by link. Called on any thread.
+    /// The packets that access rules have refused. Called on any thread.
     ///
-    /// @param links those of all containers with a rule
-    Map<String, Long> refused(List<String> links);
+    /// @param targets the [AccessFilters.Target#id] of everything that has a rule
+    Map<String, Long> refused(List<String> targets);
 
     /// The [#drops], and the lack of NAT. Called on any thread.
     default List<Diagnosis> problems() {

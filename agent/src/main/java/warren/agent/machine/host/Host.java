@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Attacher;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.Forwarders;
 import warren.agent.machine.dns.DnsHandler;
 import warren.agent.machine.dns.DnsListeners;
 import warren.agent.machine.ebpf.FailClosedFilters;
@@ -100,6 +101,8 @@ public interface Host extends InstantSource {
     PacketFilter openFilter(Path runDirectory);
 
     Attacher openAttacher() throws IOException;
+
+    Forwarders forwarders(Path runDirectory);
 
     /// See [FailClosedFilters#load].
     FailClosedFilters loadFailClosedFilters() throws IOException;

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Attacher;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.Forwarders;
 import warren.agent.machine.container.VethAttacher;
 import warren.agent.machine.dns.DnsHandler;
 import warren.agent.machine.dns.DnsListeners;
@@ -44,6 +45,7 @@ import warren.agent.machine.firewall.AddressTranslator;
 import warren.agent.machine.firewall.NamespaceTranslator;
 import warren.agent.machine.firewall.Netfilter;
 import warren.agent.machine.firewall.PacketFilter;
+import warren.agent.machine.forwarder.ForwarderProcesses;
 import warren.agent.machine.kernel.ByteCounts;
 import warren.agent.machine.kernel.Conntrack;
 import warren.agent.machine.kernel.Kernel;
@@ -153,6 +155,11 @@ public final class LinuxHost implements Host {
     @Override
     public boolean removeFastPath() throws IOException {
         return FastPath.remove();
+    }
+
+    @Override
+    public Forwarders forwarders(Path runDirectory) {
+        return new ForwarderProcesses(runDirectory.resolve("exposed"));
     }
 
     @Override

@@ -58,7 +58,13 @@ public record NodeNetwork(
     ///
     /// @param host the host's end of the pair
     /// @param gateways see [#gateways]
-    public record Port(Link host, IpAddress ipv4, IpAddress ipv6, List<IpAddress> gateways) {
+    /// @param reachesLoopback whether it forwards to a loopback address of this host
+    public record Port(
+            Link host,
+            IpAddress ipv4,
+            IpAddress ipv6,
+            List<IpAddress> gateways,
+            boolean reachesLoopback) {
         public Port {
             gateways = List.copyOf(gateways);
         }
@@ -227,6 +233,9 @@ public record NodeNetwork(
         desired.set(LinkSetting.IPV6_ACCEPT_RA, host, 0);
         desired.set(LinkSetting.IPV4_FORWARDING, host, 1);
         desired.set(LinkSetting.IPV6_FORWARDING, host, 1);
+        if (port.reachesLoopback()) {
+            desired.set(LinkSetting.IPV4_ROUTE_LOCALNET, host, 1);
+        }
         Set<IpAddress> gateways = new LinkedHashSet<>(List.of(GATEWAY_IPV4, GATEWAY_IPV6));
         gateways.addAll(port.gateways());
         for (IpAddress gateway : gateways) {

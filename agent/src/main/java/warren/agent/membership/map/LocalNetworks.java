@@ -12,8 +12,10 @@ import warren.net.IpPrefix;
 ///
 /// @param internal the subnets whose containers have no external access
 /// @param displaced the networks whose containers are disconnected
-public record LocalNetworks(List<IpPrefix> internal, List<Displaced> displaced) {
-    public static final LocalNetworks NONE = new LocalNetworks(List.of(), List.of());
+public record LocalNetworks(
+        List<IpPrefix> internal, List<Displaced> displaced, NetworkRules rules) {
+    public static final LocalNetworks NONE =
+            new LocalNetworks(List.of(), List.of(), NetworkRules.NONE);
 
     /// A network that this node has used, and whose subnet belongs to the network `owner`.
     public record Displaced(String name, String owner, IpPrefix subnet) {

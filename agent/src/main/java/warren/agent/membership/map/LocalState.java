@@ -4,9 +4,13 @@ package warren.agent.membership.map;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AddressUse;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ExposedMachine;
+import warren.agent.machine.container.Protection;
 import warren.agent.machine.device.Device;
 import warren.cluster.node.NodeId;
 import warren.net.IpAddress;
@@ -14,10 +18,12 @@ import warren.net.IpPrefix;
 
 /// What only this node knows about itself. Immutable.
 ///
+/// @param devices a device on several networks appears once for each
 /// @param linkMtu the tunnel MTU that the host's links allow; 0 until the tunnel runs
 public record LocalState(
         List<Container> containers,
         List<Device> devices,
+        List<ExposedMachine> exposed,
         AddressUse addresses,
         Vxlan vxlan,
         int linkMtu,
@@ -30,10 +36,17 @@ public record LocalState(
 
     public static final LocalState NONE =
             new LocalState(
-                    List.of(), List.of(), AddressUse.NONE, Vxlan.NONE, 0, LocalNetworks.NONE);
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    AddressUse.NONE,
+                    Vxlan.NONE,
+                    0,
+                    LocalNetworks.NONE);
 
     public LocalState withContainers(Collection<Container> next) {
-        return new LocalState(List.copyOf(next), devices, addresses, vxlan, linkMtu, networks);
+        return new LocalState(
+                List.copyOf(next), devices, exposed, addresses, vxlan, linkMtu, networks);
     }
 
     /// Whether a container gets no routes, because another node keeps its address or another
@@ -49,7 +62,7 @@ public record LocalState(
     }
 
     public boolean isAdmitted(Device device) {
-        return addresses.holds(Device.allocation(device.name()), device.address())
+        return addresses.holds(device.allocation(), device.address())
                 && networks.displacedAt(device.address()) == null;
     }
 
@@ -61,24 +74,59 @@ public record LocalState(
                 .toList();
     }
 
+    public Protection protection(Container container) {
+        return networks.rules().protection(container);
+    }
+
+    /// Whether [#restricted] may have elements. Cheaper than that method.
+    public boolean mayHaveRules() {
+        return !networks.rules().isEmpty()
+                || containers.stream().anyMatch(it -> it.rule() != null)
+                || devices.stream().anyMatch(it -> it.reach() != null);
+    }
+
+    public List<Restricted> restricted() {
+        NetworkRules rules = networks.rules();
+        return Stream.concat(
+                        containers.stream().map(it -> Restricted.of(it, rules)),
+                        devices.stream().map(it -> Restricted.of(it, rules)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /// Null unless the container forwards to an exposed machine.
+    public @Nullable ExposedMachine machineBehind(Container container) {
+        return container.isExposed()
+                ? exposed.stream()
+                        .filter(it -> it.key().equals(container.name()))
+                        .findFirst()
+                        .orElse(null)
+                : null;
+    }
+
+    public LocalState withExposed(List<ExposedMachine> next) {
+        return new LocalState(containers, devices, next, addresses, vxlan, linkMtu, networks);
+    }
+
     public LocalState withDevices(List<Device> next) {
-        return new LocalState(containers, List.copyOf(next), addresses, vxlan, linkMtu, networks);
+        return new LocalState(
+                containers, List.copyOf(next), exposed, addresses, vxlan, linkMtu, networks);
     }
 
     public LocalState withAddresses(AddressUse next) {
-        return new LocalState(containers, devices, next, vxlan, linkMtu, networks);
+        return new LocalState(containers, devices, exposed, next, vxlan, linkMtu, networks);
     }
 
     public LocalState withVxlan(List<IpPrefix> trusted, Map<NodeId, IpAddress> inherited) {
         var next = new Vxlan(List.copyOf(trusted), Map.copyOf(inherited));
-        return new LocalState(containers, devices, addresses, next, linkMtu, networks);
+        return new LocalState(containers, devices, exposed, addresses, next, linkMtu, networks);
     }
 
     public LocalState withLinkMtu(int next) {
-        return new LocalState(containers, devices, addresses, vxlan, next, networks);
+        return new LocalState(containers, devices, exposed, addresses, vxlan, next, networks);
     }
 
     public LocalState withNetworks(LocalNetworks next) {
-        return new LocalState(containers, devices, addresses, vxlan, linkMtu, next);
+        return new LocalState(containers, devices, exposed, addresses, vxlan, linkMtu, next);
     }
 }

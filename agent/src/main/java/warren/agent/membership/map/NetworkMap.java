@@ -162,6 +162,16 @@ public final class NetworkMap {
                 .orElse(null);
     }
 
+    /// Null unless this node has a restricted container or device with an address of either family.
+    public @Nullable Restricted restricted(IpAddress address) {
+        Container container = container(address);
+        if (container != null) {
+            return Restricted.of(container, local.networks().rules());
+        }
+        Device device = device(address);
+        return device == null ? null : Restricted.of(device, local.networks().rules());
+    }
+
     /// A container's IPv6 address ends with its IPv4 address. Null for any other IPv6 address.
     public @Nullable IpAddress ipv4(IpAddress address) {
         IpAddress ipv4 = IpAddress.v4((int) address.low());

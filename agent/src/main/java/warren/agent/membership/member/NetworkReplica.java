@@ -9,12 +9,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.StateFile;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
 import warren.cluster.gossip.Gossip;
+import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
+import warren.cluster.network.NetworkEntry.Rule;
 import warren.cluster.network.NetworkEntry.Tombstone;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
@@ -32,13 +35,20 @@ public final class NetworkReplica {
     /// How long after asking its peers a node waits for them, before it relies on its saved table.
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(8);
 
+    /// The entries that arrive within this time share one write.
+    private static final long SAVE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Host host;
     private final Loop loop;
     private final Gossip gossip;
     private final NodeFiles files;
-    private NetworkTable saved = NetworkTable.EMPTY;
+    /// The rules have a file of their own, which version 0.3.0 does not overwrite, and whose damage
+    /// must not be ignored.
+    private final StateFile<List<NetworkEntry>> rulesFile;
+
+    private volatile NetworkTable saved = NetworkTable.EMPTY;
     private long reserved;
     private long correctedNanos;
     private volatile NetworkTable table = NetworkTable.EMPTY;
@@ -57,11 +67,23 @@ public final class NetworkReplica {
         this.loop = loop;
         this.gossip = gossip;
         this.files = files;
+        this.rulesFile =
+                new StateFile<>(
+                        files.directory(),
+                        NodeFiles.NETWORK_RULES,
+                        List.of(),
+                        NetworkCodec::parseFile,
+                        NetworkCodec::toFile);
         this.correctedNanos = host.nanoTime();
     }
 
     public NetworkTable table() {
         return table;
+    }
+
+    /// The table that would be in force after a restart.
+    public NetworkTable saved() {
+        return saved;
     }
 
     /// The table, for a decision that depends on the absence of a network. After a start, waits
@@ -70,10 +92,15 @@ public final class NetworkReplica {
     ///
     /// @return null if this node has never learned the cluster's networks
     public @Nullable NetworkTable awaitTable() throws IOException {
+        return awaitTable(null);
+    }
+
+    /// @param preferred the member to ask first; null for any
+    public @Nullable NetworkTable awaitTable(@Nullable NodeId preferred) throws IOException {
         if (!asked) {
             loop.run(
                     () -> {
-                        catchUp();
+                        catchUp(preferred);
                         loop.dueBy(gossip.nextDeadline());
                     });
         }
@@ -84,10 +111,10 @@ public final class NetworkReplica {
         return current || stored ? table : null;
     }
 
-    private void catchUp() {
+    private void catchUp(@Nullable NodeId preferred) {
         if (!asked) {
             askedNanos = host.nanoTime();
-            gossip.catchUpOnNetworks(askedNanos);
+            gossip.catchUpOnNetworks(preferred, askedNanos);
             refresh();
             asked = true;
         }
@@ -110,6 +137,30 @@ public final class NetworkReplica {
 
     public void remove(String name) throws IOException {
         loop.run(() -> write(new Tombstone(name, version(name))));
+    }
+
+    /// Saves a rule or its removal, then spreads it. Writes a new version even if nothing changes,
+    /// so that the command also wins over earlier changes that this node has not received.
+    ///
+    /// @param allow null removes the rule
+    public NetworkEntry setRule(String network, String name, @Nullable String allow)
+            throws IOException {
+        String key = Rule.key(network, name);
+        return loop.call(
+                () -> {
+                    NetworkEntry entry =
+                            allow == null
+                                    ? new Tombstone(key, version(key))
+                                    : new Rule(network, name, version(key), allow);
+                    write(entry);
+                    return entry;
+                },
+                Loop.TIMEOUT);
+    }
+
+    /// Sends a member the entries that it has missed.
+    public void repair(NodeId member) {
+        loop.offer(() -> gossip.compareNetworks(member, host.nanoTime()));
     }
 
     /// Publishes this node's [Reservation] soon, if it has changed.
@@ -151,9 +202,11 @@ public final class NetworkReplica {
         return new Reservation(self, version, reserved);
     }
 
-    /// A damaged file does not stop the node: peers have copies, and Docker keeps its networks.
+    /// Damaged networks do not stop the node: peers have copies, and Docker keeps its networks.
+    /// The caller must have checked the file of the rules.
     void restore() throws IOException {
         gossip.useClock(host);
+        gossip.restoreNetworks(rulesFile.load(), host.nanoTime());
         try {
             gossip.restoreNetworks(files.networks(), host.nanoTime());
             stored = files.hasNetworks();
@@ -165,7 +218,7 @@ public final class NetworkReplica {
         // Earlier releases saved forged reservations. If Docker is enabled, it corrects them.
         reserved = files.isDockerEnabled() ? table.reservedBy(gossip.own().id()) : 0;
         if (files.isCniEnabled()) { // so that the table is saved before a container needs it
-            catchUp();
+            catchUp(null);
         }
     }
 
@@ -174,6 +227,7 @@ public final class NetworkReplica {
         if (table != gossip.networks()) {
             table = gossip.networks();
             listeners.forEach(Runnable::run);
+            loop.dueBy(host.nanoTime() + SAVE_NANOS);
         }
         current = gossip.areNetworksCurrent();
     }
@@ -194,7 +248,10 @@ public final class NetworkReplica {
     /// Never saves a forged reservation, which this node would take for its own after a restart.
     private void save(NetworkTable next) throws IOException {
         Reservation correction = correctionOf(next);
-        files.saveNetworks(correction == null ? next : next.merge(List.of(correction)));
+        List<NetworkEntry> all =
+                (correction == null ? next : next.merge(List.of(correction))).entries();
+        files.saveNetworks(all.stream().filter(it -> !it.concernsRule()).toList());
+        rulesFile.save(all.stream().filter(NetworkEntry::concernsRule).toList());
     }
 
     private long version(String key) {

@@ -14,9 +14,11 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.base.store.StateDirectory;
-import warren.agent.machine.container.Container;
+import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.device.Device;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Restricted;
 import warren.agent.naming.names.ClientNames;
 import warren.agent.naming.names.ServiceDirectory;
 import warren.cluster.node.Member;
@@ -28,7 +30,7 @@ import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
 /// Derives the [Admissions] from the map and the grants, and keeps granted addresses from other
-/// names. Confined to the reconcile loop, except for [#inForce].
+/// names. Confined to the reconcile loop, except for [#inForce] and [#isInReach].
 ///
 /// The ruleset must follow a map before the tunnel does. A grant is then cancelled before another
 /// node can use its address, and a quarantine starts before packets can reach a returning holder.
@@ -51,7 +53,7 @@ public final class AccessControl {
 
     /// The arguments of [Admissions#of], without the parts of the map that it does not read.
     private record Inputs(
-            List<Container> containers,
+            List<Restricted> restricted,
             List<NamedAddress> local,
             Map<NodeId, Set<NamedAddress>> remote,
             List<IpAddress> quarantined) {}
@@ -87,7 +89,7 @@ public final class AccessControl {
                                         && !here.addresses().contains(grant.address()));
         List<IpAddress> quarantined =
                 addresses(stale(map)).stream().filter(here.addresses()::contains).toList();
-        var inputs = new Inputs(map.local().containers(), here.admitted(), remote, quarantined);
+        var inputs = new Inputs(here.restricted(), here.admitted(), remote, quarantined);
         if (lastPlan == null
                 || !lastPlan.inputs.equals(inputs)
                 || !lastPlan.services.agreesWith(services)) {
@@ -96,7 +98,13 @@ public final class AccessControl {
                     new Plan(
                             inputs,
                             recorded,
-                            Admissions.of(map, recorded, inputs.local, remote, quarantined));
+                            Admissions.of(
+                                    overlay,
+                                    inputs.restricted,
+                                    recorded,
+                                    inputs.local,
+                                    remote,
+                                    quarantined));
         }
         return lastPlan.result;
     }
@@ -133,6 +141,12 @@ public final class AccessControl {
 
     public Admissions inForce() {
         return inForce;
+    }
+
+    /// Whether the ruleset lets a device send to an address on any port. Thread-safe.
+    public boolean isInReach(Device device, IpAddress address) {
+        AccessRule reach = device.reach();
+        return reach == null || !inForce.admitting(device.address(), reach, address).isEmpty();
     }
 
     public NetworkMap loadedMap() {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.access;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import warren.agent.machine.container.Container;
 import warren.agent.machine.container.PendingRule;
+import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.PacketFilter;
 import warren.agent.machine.metrics.Metric;
 import warren.agent.machine.metrics.Scrape;
@@ -12,6 +13,7 @@ import warren.agent.membership.feature.Check;
 import warren.agent.membership.feature.Feature;
 import warren.agent.membership.feature.Registry;
 import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.Restricted;
 import warren.control.Diagnosis;
 
 /// Reports on this node's access rules. Thread-safe.
@@ -40,18 +42,25 @@ public record AccessFeature(LiveMap map, PacketFilter filter, GrantExchange gran
     }
 
     private void addRefused(Scrape scrape) {
-        List<Container> all =
-                map.get().local().containers().stream()
-                        .filter(it -> it.rule() != null && !it.rulePending())
-                        .toList();
-        Map<String, Long> refused =
-                filter.refused(all.stream().map(Container::hostInterface).toList());
-        for (Container container : all) {
-            Long packets = refused.get(container.hostInterface());
-            if (packets != null && !container.isUnnamed()) {
-                String address = container.address().toString();
-                scrape.add(REFUSED_PACKETS_TOTAL, packets, container.title(), address);
+        Map<String, Restricted> all = new LinkedHashMap<>();
+        for (Restricted each : map.get().local().restricted()) {
+            if (each.protection().hasRules()
+                    && !each.protection().pending()
+                    && each.project() != null) {
+                all.put(AccessFilters.Target.id(each.link(), each.address()), each);
             }
         }
+        Map<String, Long> refused = filter.refused(List.copyOf(all.keySet()));
+        all.forEach(
+                (id, each) -> {
+                    Long packets = refused.get(id);
+                    if (packets != null) {
+                        scrape.add(
+                                REFUSED_PACKETS_TOTAL,
+                                packets,
+                                each.title(),
+                                each.address().toString());
+                    }
+                });
     }
 }

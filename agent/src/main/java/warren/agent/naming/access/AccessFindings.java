@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Restricted;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
@@ -66,8 +67,8 @@ final class AccessFindings {
         survey.nodeNames().forEach(it -> found.add(namesNode(it, survey.targets())));
         List<String> closed =
                 access.inForce().overLimit().stream()
-                        .flatMap(it -> Stream.ofNullable(map.container(it)))
-                        .map(Container::title)
+                        .flatMap(it -> Stream.ofNullable(map.restricted(it)))
+                        .map(Restricted::title)
                         .sorted()
                         .toList();
         if (!closed.isEmpty()) {
@@ -129,7 +130,7 @@ final class AccessFindings {
                                 + NameList.of(containers, NAMES_SHOWN))
                 .because(
                         "the rules of one node may have %d entries and clients in total"
-                                .formatted(Admissions.LIMIT))
+                                .formatted(RuleCompiler.LIMIT))
                 .fix(
                         "list fewer names in the rules, or move some protected containers to another node");
     }

@@ -16,6 +16,7 @@ import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Restricted;
 import warren.agent.naming.names.ClientNames;
 import warren.agent.naming.names.ServiceDirectory;
 import warren.cluster.node.Member;
@@ -150,7 +151,7 @@ public final class AdmissionGate {
     }
 
     private boolean isPending(AdmissionMessage.Query query) {
-        Container target = map.get().container(query.target());
+        Restricted target = map.get().restricted(query.target());
         return target != null
                 && query.client().stream()
                         .anyMatch(

@@ -2,24 +2,17 @@
 package warren.agent.naming.access;
 
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Container;
-import warren.agent.machine.container.Ports;
+import warren.agent.machine.container.AppliedRule;
 import warren.agent.machine.firewall.AccessFilters;
-import warren.agent.machine.firewall.Clients;
 import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Restricted;
 import warren.agent.naming.names.ServiceDirectory;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
@@ -32,166 +25,101 @@ import warren.net.IpAddress;
 /// An immutable function of the map, the grants and the clients' Compose services.
 ///
 /// @param grants the admitted names on other nodes, by the node that issued their grants
-/// @param overLimit the addresses of the containers that are closed because of [#LIMIT]
+/// @param overLimit the addresses that are closed because of [RuleCompiler#LIMIT]
+/// @param compiled for each restricted address, one permit for each entry of each of its rules
 public record Admissions(
-        AccessFilters filters, Map<NodeId, Set<NamedAddress>> grants, Set<IpAddress> overLimit) {
-    static final Admissions NONE = new Admissions(AccessFilters.NONE, Map.of(), Set.of());
-
-    /// The limit for the sum of all rules' entries and the clients of each name that they list. It
-    /// keeps the ruleset within the agent's memory.
-    static final int LIMIT = 50_000;
+        AccessFilters filters,
+        Map<NodeId, Set<NamedAddress>> grants,
+        Set<IpAddress> overLimit,
+        Map<IpAddress, Map<AccessRule, List<AccessFilters.Permit>>> compiled) {
+    static final Admissions NONE = new Admissions(AccessFilters.NONE, Map.of(), Set.of(), Map.of());
 
     /// @param local the names on this node that rules mention
     /// @param held the grants that this node holds, by issuer
     static Admissions of(
-            NetworkMap map,
+            OverlayNetwork overlay,
+            List<Restricted> restricted,
             ServiceDirectory services,
             List<NamedAddress> local,
             Map<NodeId, Set<NamedAddress>> held,
             List<IpAddress> quarantined) {
-        OverlayNetwork overlay = map.cluster().network();
         List<NamedAddress> admitted = new ArrayList<>(local);
         held.values().forEach(admitted::addAll);
-        Map<Client, List<NamedAddress>> clients =
-                admitted.stream()
-                        .sorted()
-                        .collect(Collectors.groupingBy(it -> Client.of(it, overlay)));
-        var budget = new Budget(overlay, selector -> select(selector, clients, services));
+        var compiler = new RuleCompiler(overlay, admitted, services);
         List<AccessFilters.Target> targets = new ArrayList<>();
         List<AccessFilters.Target> pending = new ArrayList<>();
-        Set<IpAddress> overLimit = new HashSet<>();
-        for (Container container : map.local().containers()) {
-            AccessRule rule = container.rule();
-            if (container.rulePending()) {
-                pending.add(target(container, List.of()));
-            } else if (rule != null) {
-                List<AccessFilters.Permit> permits = budget.permits(container, rule);
-                if (permits == null) {
-                    overLimit.add(container.address());
-                }
-                targets.add(target(container, Objects.requireNonNullElse(permits, List.of())));
+        List<AccessFilters.Target> limited = new ArrayList<>();
+        for (Restricted each : restricted) {
+            List<AccessRule> rules =
+                    each.protection().rules().stream().map(AppliedRule::rule).toList();
+            if (!rules.isEmpty()) {
+                (each.protection().pending() ? pending : targets)
+                        .add(compiler.compile(each, rules));
+            }
+            if (each.reach() != null) {
+                limited.add(compiler.compile(each, List.of(each.reach())));
             }
         }
         List<IpAddress> here =
                 local.stream().map(NamedAddress::address).distinct().sorted().toList();
         return new Admissions(
-                new AccessFilters(targets, here, quarantined, pending), held, overLimit);
+                new AccessFilters(targets, here, quarantined, pending, limited),
+                held,
+                compiler.overLimit,
+                compiler.compiled);
     }
 
-    /// Turns rules into permits while they fit [#LIMIT]. The clients of a name count only once.
-    private static final class Budget {
-        private final OverlayNetwork overlay;
-        private final Function<ClientSelector, Clients> finder;
-        private final Map<ClientSelector, Clients> found = new HashMap<>();
-        private final Set<Clients> counted = new HashSet<>();
-        private int room = LIMIT;
-
-        Budget(OverlayNetwork overlay, Function<ClientSelector, Clients> finder) {
-            this.overlay = overlay;
-            this.finder = finder;
-        }
-
-        /// Null if the rule does not fit.
-        @Nullable List<AccessFilters.Permit> permits(Container container, AccessRule rule) {
-            List<AccessFilters.Permit> permits = new ArrayList<>();
-            Set<Clients> added = new HashSet<>();
-            int size = rule.entries().size();
-            for (AccessRule.Entry entry : rule.entries()) {
-                Clients sources = null;
-                if (!entry.isForAnyone()) {
-                    sources =
-                            found.computeIfAbsent(
-                                    ClientSelector.of(entry, container, overlay), finder);
-                    if (!counted.contains(sources) && added.add(sources)) {
-                        size += sources.addresses().size();
-                    }
-                }
-                permits.add(permit(sources, entry.ports()));
-            }
-            if (size > room) {
-                return null;
-            }
-            room -= size;
-            counted.addAll(added);
-            return permits;
-        }
-    }
-
-    private static AccessFilters.Target target(
-            Container container, List<AccessFilters.Permit> permits) {
-        return new AccessFilters.Target(container.hostInterface(), container.address(), permits);
-    }
-
-    private static Clients select(
-            ClientSelector selector,
-            Map<Client, List<NamedAddress>> clients,
-            ServiceDirectory services) {
-        return new Clients(
-                selector.key(),
-                selector.candidates().stream()
-                        .flatMap(it -> clients.getOrDefault(it, List.of()).stream())
-                        .filter(selector.filter(services, false))
-                        .map(NamedAddress::address)
-                        .distinct()
-                        .toList());
-    }
-
-    /// Why a container is closed although its rule is valid; null if its rule is in force.
-    public @Nullable Diagnosis limitProblem(Container container) {
-        return overLimit.contains(container.address())
-                ? AccessFindings.overLimit(List.of(container.title()))
+    /// Why a container or device is closed although its rule is valid; null if the rule is in
+    /// force.
+    public @Nullable Diagnosis limitProblem(Restricted subject) {
+        return overLimit.contains(subject.address())
+                ? AccessFindings.overLimit(List.of(subject.title()))
                 : null;
     }
 
-    private static AccessFilters.Permit permit(@Nullable Clients sources, Ports ports) {
-        List<String> protocols =
-                ports.protocols().stream().map(it -> it.name().toLowerCase(Locale.ROOT)).toList();
-        return new AccessFilters.Permit(
-                sources,
-                ports.equals(Ports.ALL) ? List.of() : protocols,
-                ports.first(),
-                ports.last());
-    }
-
-    /// The entries of a container's rule that admit an IPv4 address.
+    /// The entries of one of a subject's rules that stand for an IPv4 address.
     ///
-    /// @param source null for a node
-    public List<AccessRule.Entry> admitting(Container container, @Nullable IpAddress source) {
-        List<AccessRule.Entry> entries = Objects.requireNonNull(container.rule()).entries();
-        String link = container.hostInterface();
+    /// @param other null for a node
+    public List<AccessRule.Entry> admitting(
+            IpAddress subject, AccessRule rule, @Nullable IpAddress other) {
+        List<AccessFilters.Permit> permits = permits(subject, rule);
         List<AccessRule.Entry> found = new ArrayList<>();
-        for (AccessFilters.Target target : filters.targets()) {
-            if (target.link().equals(link) && target.permits().size() == entries.size()) {
-                for (int i = 0; i < entries.size(); i++) {
-                    List<IpAddress> sources = target.permits().get(i).sources();
-                    if (sources == null || (source != null && sources.contains(source))) {
-                        found.add(entries.get(i));
-                    }
-                }
+        for (int i = 0; permits != null && i < permits.size(); i++) {
+            List<IpAddress> addresses = permits.get(i).sources();
+            if (addresses == null || (other != null && addresses.contains(other))) {
+                found.add(rule.entries().get(i));
             }
         }
         return found;
     }
 
-    /// Whether an entry of a container's rule lists a client's name, but does not admit its
-    /// address.
+    /// Null unless the rule is in force for the subject.
+    private @Nullable List<AccessFilters.Permit> permits(IpAddress subject, AccessRule rule) {
+        return compiled.getOrDefault(subject, Map.of()).get(rule);
+    }
+
+    /// Whether one of a target's rules is not in force yet, or lists a client's name but does not
+    /// admit its address.
     boolean isPending(
-            Container container,
+            Restricted target,
             NamedAddress client,
             OverlayNetwork overlay,
             ServiceDirectory services) {
-        AccessRule rule = container.rule();
-        if (rule == null || overLimit.contains(container.address())) {
+        if (overLimit.contains(target.address())) {
             return false;
         }
-        List<AccessRule.Entry> admitting = admitting(container, client.address());
-        return rule.entries().stream()
-                .filter(it -> !it.isForAnyone() && !admitting.contains(it))
-                .anyMatch(
-                        it ->
-                                ClientSelector.of(it, container, overlay)
-                                        .filter(services, true)
-                                        .test(client));
+        for (AppliedRule applied : target.protection().rules()) {
+            List<AccessRule.Entry> admitting =
+                    admitting(target.address(), applied.rule(), client.address());
+            if (permits(target.address(), applied.rule()) == null
+                    || applied.rule().entries().stream()
+                            .filter(it -> !it.isForAnyone() && !admitting.contains(it))
+                            .map(it -> ClientSelector.of(it, target, overlay))
+                            .anyMatch(it -> it.filter(services, true).test(client))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Takes each admitted address from all VXLAN senders but its issuer. Unlike WireGuard, the

@@ -6,16 +6,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ServiceId;
-import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Restricted;
 import warren.agent.naming.names.ClientNames;
 import warren.agent.naming.names.Names;
 import warren.agent.naming.names.ServiceDirectory;
@@ -40,27 +38,27 @@ public record ClientSelector(
         String name, ContainerNetwork network, String networkName, @Nullable String project) {
 
     public static ClientSelector of(
-            AccessRule.Entry entry, Container target, OverlayNetwork overlay) {
+            AccessRule.Entry entry, Restricted target, OverlayNetwork overlay) {
         return new ClientSelector(
                 entry.name(),
                 overlay.around(target.address()),
-                NamedAddress.ofTitle(target.names().network()),
-                target.isUnnamed() ? null : target.names().project().name());
+                NamedAddress.ofTitle(target.networkName()),
+                target.project());
     }
 
-    /// The selectors of this node's rules, each with the containers whose rule has it.
-    static Map<ClientSelector, Set<String>> listedIn(NetworkMap map) {
+    /// The selectors in the rules of these containers and devices, each with the titles of those
+    /// whose rule has it.
+    static Map<ClientSelector, Set<String>> listedIn(
+            List<Restricted> restricted, OverlayNetwork overlay) {
         Map<ClientSelector, Set<String>> all = new LinkedHashMap<>();
-        for (Container container : map.local().containers()) {
-            for (AccessRule.Entry entry :
-                    Objects.requireNonNullElse(container.rule(), AccessRule.CLOSED).entries()) {
-                if (!entry.isForAnyone()) {
-                    all.computeIfAbsent(
-                                    of(entry, container, map.cluster().network()),
-                                    _ -> new TreeSet<>())
-                            .add(container.title());
-                }
-            }
+        for (Restricted each : restricted) {
+            each.rules().stream()
+                    .flatMap(it -> it.entries().stream())
+                    .filter(it -> !it.isForAnyone())
+                    .forEach(
+                            it ->
+                                    all.computeIfAbsent(of(it, each, overlay), _ -> new TreeSet<>())
+                                            .add(each.title()));
         }
         return all;
     }

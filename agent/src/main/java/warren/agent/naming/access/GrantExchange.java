@@ -123,6 +123,20 @@ public final class GrantExchange {
         findings.update(now, survey, access, nowNanos);
     }
 
+    /// Whether the ruleset admits every listed client whose node can be asked.
+    public boolean isComplete() {
+        Map<NodeId, Set<NamedAddress>> admitted = access.inForce().grants();
+        return surveyedLoads == access.loads()
+                && reachable(map.get(), survey.listed().keySet()).stream()
+                        .map(Member::id)
+                        .allMatch(
+                                it ->
+                                        admitted.getOrDefault(it, Set.of())
+                                                .containsAll(
+                                                        survey.listed()
+                                                                .getOrDefault(it, Set.of())));
+    }
+
     private static List<Member> reachable(NetworkMap now, Set<NodeId> nodes) {
         return nodes.stream()
                 .flatMap(id -> Stream.ofNullable(now.member(id)))

@@ -32,7 +32,7 @@ record GrantSurvey(
         Map<Client, Set<String>> targets = new LinkedHashMap<>();
         Map<NodeId, Set<NamedAddress>> listed = new TreeMap<>();
         Set<Client> nodeNames = new LinkedHashSet<>();
-        for (var rule : ClientSelector.listedIn(map).entrySet()) {
+        for (var rule : access.localClients(map).selectors().entrySet()) {
             ClientSelector selector = rule.getKey();
             for (Client client : selector.candidates()) {
                 targets.computeIfAbsent(client, _ -> new TreeSet<>()).addAll(rule.getValue());

@@ -3,12 +3,14 @@ package warren.agent.naming.access;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Restricted;
 import warren.agent.naming.names.ClientNames;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
@@ -18,6 +20,8 @@ import warren.net.IpAddress;
 /// only on demand, so that a node without rules or grants pays nothing. Not thread-safe.
 final class LocalClients {
     private final LocalState source;
+    private final List<Restricted> restricted;
+    private final Map<ClientSelector, Set<String>> selectors;
     private final Set<Client> listed;
     private final Set<IpAddress> addresses;
     private final List<NamedAddress> admitted;
@@ -25,13 +29,16 @@ final class LocalClients {
 
     LocalClients(NetworkMap map) {
         source = map.local();
+        OverlayNetwork overlay = map.cluster().network();
+        restricted = source.restricted();
+        selectors = ClientSelector.listedIn(restricted, overlay);
         listed =
-                ClientSelector.listedIn(map).keySet().stream()
+                selectors.keySet().stream()
                         .flatMap(it -> it.candidates().stream())
                         .collect(Collectors.toSet());
         addresses = new HashSet<>(source.attachedAddresses());
         Stream.ofNullable(source.addresses().host()).forEach(addresses::add);
-        OverlayNetwork overlay = map.cluster().network();
+
         admitted =
                 listed.isEmpty()
                         ? List.of()
@@ -43,6 +50,15 @@ final class LocalClients {
 
     boolean isCurrent(NetworkMap map) {
         return map.local().equals(source);
+    }
+
+    List<Restricted> restricted() {
+        return restricted;
+    }
+
+    /// See [ClientSelector#listedIn].
+    Map<ClientSelector, Set<String>> selectors() {
+        return selectors;
     }
 
     /// The names that this node's rules list.

@@ -14,6 +14,7 @@ import warren.agent.machine.container.Readiness;
 import warren.agent.machine.device.Device;
 import warren.agent.membership.map.NetworkMap;
 import warren.cluster.network.NetworkTable;
+import warren.cluster.node.Capability;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -21,6 +22,8 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.ClusterContainer;
+import warren.control.DeviceReport;
+import warren.control.NodeRef;
 import warren.net.IpAddress;
 
 /// Lists the cluster's containers from the names that gossip has delivered, without asking any
@@ -81,7 +84,9 @@ final class ContainerList {
                             false,
                             new PublishedContainer(
                                     device.address(),
-                                    List.of(NamedAddress.ofTitle(device.name())))));
+                                    List.of(
+                                            NamedAddress.ofTitle(device.name()),
+                                            NameEncoding.DEVICE))));
         }
         for (Member peer : map.peers()) {
             for (var each :
@@ -95,6 +100,48 @@ final class ContainerList {
         }
         all.sort(ORDER);
         return all;
+    }
+
+    /// Includes the devices of forgotten nodes, because such a node may still serve them.
+    DeviceReport devices(LocalNames local, Map<NodeId, List<NamedAddress>> published) {
+        List<DeviceReport.Device> all = new ArrayList<>();
+        List<NodeRef> outdated = new ArrayList<>();
+        local.devices().values().forEach(it -> all.add(device(it.name(), map.own(), it.address())));
+        for (Member peer : map.tunnelPeers()) {
+            List<NamedAddress> names = published.getOrDefault(peer.id(), List.of());
+            if (!peer.record().supports(Capability.NETWORK_RULES)) {
+                outdated.add(new NodeRef(peer.record().name(), peer.id().toString()));
+            } else if (names.stream().anyMatch(it -> it.name().equals(NameEncoding.DEVICE))) {
+                PublishedContainer.decode(names).values().stream()
+                        .filter(it -> it.kind() == ClusterContainer.Kind.DEVICE)
+                        .forEach(
+                                it ->
+                                        all.add(
+                                                device(
+                                                        Objects.requireNonNullElse(it.title(), ""),
+                                                        peer.record(),
+                                                        it.address())));
+            }
+        }
+        all.sort(
+                Comparator.comparing(DeviceReport.Device::name)
+                        .thenComparing(DeviceReport.Device::gateway)
+                        .thenComparing(DeviceReport.Device::network));
+        return new DeviceReport(all, outdated);
+    }
+
+    private DeviceReport.Device device(String name, NodeRecord gateway, IpAddress address) {
+        return new DeviceReport.Device(
+                name,
+                gateway.name(),
+                gateway.id().toString(),
+                networkName(address),
+                address.toString());
+    }
+
+    private String networkName(IpAddress address) {
+        return networkNames.computeIfAbsent(
+                map.cluster().network().around(address), it -> Names.title(it, networks));
     }
 
     private ClusterContainer remote(Member peer, PublishedContainer container) {
@@ -125,9 +172,7 @@ final class ContainerList {
             Readiness readiness,
             boolean passes,
             PublishedContainer published) {
-        String network =
-                networkNames.computeIfAbsent(
-                        map.cluster().network().around(address), it -> Names.title(it, networks));
+        String network = networkName(address);
         Map<Boolean, List<String>> names =
                 published.dnsNames().stream()
                         .collect(Collectors.partitioningBy(it -> table.isSuperseded(it, address)));
@@ -146,6 +191,7 @@ final class ContainerList {
                                 published.withheldNames().stream(),
                                 names.getOrDefault(true, List.of()).stream())
                         .sorted()
-                        .toList());
+                        .toList(),
+                published.kind());
     }
 }

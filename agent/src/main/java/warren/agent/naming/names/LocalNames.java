@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.kernel.NodeNetwork;
+import warren.agent.membership.map.NetworkRules;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
@@ -49,6 +50,7 @@ record LocalNames(
             Collection<Container> attached,
             List<Device> admitted,
             @Nullable NamedAddress self,
+            NetworkRules rules,
             OwnMarkers nextMarkers,
             long nowNanos) {
         Map<IpAddress, Container> byAddress = new HashMap<>();
@@ -59,22 +61,28 @@ record LocalNames(
         names.addAll(nextMarkers.adoptions());
         for (Container container : attached) {
             byAddress.put(container.address(), container);
+            boolean hasRules = rules.protection(container).hasRules();
+            if (hasRules) {
+                names.add(new NamedAddress(NameEncoding.PROTECTED, container.address()));
+            }
             if (!container.isUnnamed()) {
                 List<NamedAddress> own =
                         encode(container, nextMarkers.withheldFrom(container.address()));
                 named.put(container.address(), own);
                 names.addAll(own);
-                if (nextMarkers.ipv4Only().contains(container.address())) {
+                if (nextMarkers.ipv4Only().contains(container.address())
+                        && !container.isExposed()) {
                     names.add(new NamedAddress(NameEncoding.IPV4_ONLY, container.address()));
                 }
-                if (self != null && own.size() == 1 && own.getFirst().name().equals(self.name())) {
+                if (self != null
+                        && !hasRules
+                        && own.size() == 1
+                        && own.getFirst().name().equals(self.name())) {
                     names.add(new NamedAddress(NameEncoding.NOT_THE_NODE, container.address()));
                 }
                 continue;
             }
-            if (container.rule() != null) {
-                names.add(new NamedAddress(NameEncoding.PROTECTED, container.address()));
-            }
+
             long since = unnamedSince.getOrDefault(container.name(), nowNanos);
             unnamed.put(container.name(), since);
             if (nowNanos - since < START_NANOS) {
@@ -92,8 +100,13 @@ record LocalNames(
             names.addFirst(self);
         }
         // Last, so that they are left out before containers if gossip cannot carry all names.
-        admitted.forEach(
-                it -> names.add(new NamedAddress(NamedAddress.ofTitle(it.name()), it.address())));
+        for (Device device : admitted) {
+            if (rules.protection(device).hasRules()) {
+                names.add(new NamedAddress(NameEncoding.PROTECTED, device.address()));
+            }
+            names.add(new NamedAddress(NamedAddress.ofTitle(device.name()), device.address()));
+            names.add(new NamedAddress(NameEncoding.DEVICE, device.address()));
+        }
         Set<NamedAddress> ofStopped = new LinkedHashSet<>(unaddressed(nextMarkers.others()));
         names.addAll(ofStopped);
         names.sort(
@@ -125,11 +138,21 @@ record LocalNames(
     Scope scope(OverlayNetwork overlay, List<IpAddress> client) {
         Device device = devices.get(client.getFirst());
         if (device != null) {
-            return Scope.of(overlay, device);
+            return Scope.ofDevice(overlay, attachmentsOf(device));
         }
         return client.contains(NodeNetwork.GATEWAY_IPV4)
                 ? Scope.HOST
                 : Scope.of(overlay, client.stream().map(containers::get).filter(Objects::nonNull));
+    }
+
+    /// The device on each of its networks, starting with the network of its own address.
+    List<Device> attachmentsOf(Device device) {
+        return devices.values().stream()
+                .filter(it -> it.ownAddress().equals(device.ownAddress()))
+                .sorted(
+                        Comparator.comparing((Device it) -> !it.isFirst())
+                                .thenComparing(Device::network))
+                .toList();
     }
 
     /// The attachment from which a DNS client sends to another container; null if the client is not

@@ -49,6 +49,12 @@ final class NameEncoding {
 
     /// The container has an access rule.
     static final String PROTECTED = "rule" + RESERVED;
+    /// The address belongs to a device.
+    static final String DEVICE = "dev" + RESERVED;
+
+    /// The address leads to an exposed machine.
+    static final String EXPOSED = "lan" + RESERVED;
+
     /// The container has disabled IPv6.
     static final String IPV4_ONLY = "ipv4" + RESERVED;
 
@@ -83,8 +89,8 @@ final class NameEncoding {
         names.replaceAll(it -> withheldKeys.contains(it) ? withheld(it) : it);
         Optional.ofNullable(ServiceMarker.encode(container.names().project(), names))
                 .ifPresent(names::add);
-        if (container.rule() != null) {
-            names.add(PROTECTED);
+        if (container.isExposed()) {
+            names.addAll(List.of(EXPOSED, IPV4_ONLY));
         }
         Availability availability = container.names().availability();
         if (!availability.healthy()) {
@@ -120,7 +126,7 @@ final class NameEncoding {
         if (isShortId(name.name())) {
             return 3;
         }
-        if (isOfStopped) {
+        if (isOfStopped || name.name().equals(DEVICE)) {
             return 2;
         }
         return ShareMarker.isMarker(name.name()) ? 1 : 0;

@@ -18,6 +18,7 @@ import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.feature.Registry;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.NetworkRules;
 import warren.agent.membership.member.NameReplica;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
@@ -44,13 +45,17 @@ public final class NamePublisher implements Feature {
     private @Nullable Source source;
 
     private record Source(
-            List<Container> containers, List<Device> devices, @Nullable NamedAddress self) {
+            List<Container> containers,
+            List<Device> devices,
+            NetworkRules rules,
+            @Nullable NamedAddress self) {
         static Source of(NetworkMap map) {
             String name = NamedAddress.ofTitle(map.own().name());
             IpAddress address = map.local().addresses().host();
             return new Source(
                     connected(map),
                     map.local().admittedDevices(),
+                    map.local().networks().rules(),
                     address != null && NamedAddress.isName(name)
                             ? new NamedAddress(name, address)
                             : null);
@@ -126,6 +131,7 @@ public final class NamePublisher implements Feature {
                         containers,
                         List.of(),
                         null,
+                        NetworkRules.NONE,
                         markers,
                         host.nanoTime());
     }
@@ -164,6 +170,7 @@ public final class NamePublisher implements Feature {
                         now.containers,
                         now.devices,
                         now.self,
+                        now.rules,
                         markers,
                         host.nanoTime());
         source = now;

@@ -369,13 +369,15 @@ final class NameTable {
                 || !at(address).names().contains(NameEncoding.IPV4_ONLY);
     }
 
-    synchronized boolean hasNamesUnder(String name, Predicate<ContainerNetwork> networks) {
+    synchronized boolean hasNamesUnder(
+            String name, Predicate<ContainerNetwork> networks, Predicate<IpAddress> addresses) {
         String suffix = "." + name;
         for (String key : dotted.tailSet(suffix)) {
             if (!key.endsWith(suffix)) {
                 break;
             }
-            if (entries(key).stream().anyMatch(it -> counts(it, networks))) {
+            if (entries(key).stream()
+                    .anyMatch(it -> counts(it, networks) && addresses.test(it.address))) {
                 return true;
             }
         }

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.Settings;
@@ -41,6 +42,7 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.ClusterContainer;
+import warren.control.DeviceReport;
 import warren.control.Diagnosis;
 import warren.control.Routes;
 import warren.control.text.NameText;
@@ -77,13 +79,17 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     private final GuardedNames guarded = new GuardedNames();
 
     private final BiFunction<Container, IpAddress, CompletableFuture<?>> admission;
+    private final BiPredicate<Device, IpAddress> reach;
 
     /// @param admission completes once the access rule at an address is in force for a container
+    /// @param reach whether a limited device may send to an address
     public Names(
             NodeCore core,
             NamePublisher publisher,
-            BiFunction<Container, IpAddress, CompletableFuture<?>> admission)
+            BiFunction<Container, IpAddress, CompletableFuture<?>> admission,
+            BiPredicate<Device, IpAddress> reach)
             throws IOException {
+        this.reach = reach;
         this.admission = admission;
         this.host = core.host();
         this.publisher = publisher;
@@ -132,6 +138,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.CONTAINERS, _ -> containers());
+        registry.addRoute(Routes.ALL_DEVICES, _ -> devices());
         registry.addFindings(Check.CONTAINERS, this::problems);
         registry.addFindings(Check.CONTAINERS, stable::problems);
         registry.addMetrics(scrape -> scrape.addAll(DNS_QUERIES_TOTAL, queries.counts()));
@@ -174,7 +181,15 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
 
         @Override
         public Scope scope(List<IpAddress> client) {
-            return publisher.local().scope(map.get().cluster().network(), client);
+            LocalNames local = publisher.local();
+            Scope scope = local.scope(map.get().cluster().network(), client);
+            Device device = local.devices().get(client.getFirst());
+            if (device == null || device.reach() == null) {
+                return scope;
+            }
+            List<Device> attachments = local.attachmentsOf(device);
+            return scope.limitedTo(
+                    address -> attachments.stream().anyMatch(it -> reach.test(it, address)));
         }
 
         @Override
@@ -249,6 +264,10 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return directory.table().all(NameEncoding.PROTECTED, _ -> true);
     }
 
+    public boolean isExposed(IpAddress address) {
+        return directory.table().all(NameEncoding.EXPOSED, _ -> true).contains(address);
+    }
+
     /// Whether the container with this address has a short ID as one of its names.
     public boolean hasShortId(IpAddress address) {
         return directory.table().hasShortId(address);
@@ -320,6 +339,11 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     public List<ClusterContainer> containers() {
         return new ContainerList(map.get(), gossip.networks().table(), directory.table())
                 .of(publisher.local(), gossip.names().all());
+    }
+
+    public DeviceReport devices() {
+        return new ContainerList(map.get(), gossip.networks().table(), directory.table())
+                .devices(publisher.local(), gossip.names().all());
     }
 
     /// Why this node's resolver does not serve its devices; null if it does.

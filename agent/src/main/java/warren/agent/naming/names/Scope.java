@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,12 @@ import warren.net.IpAddress;
 ///
 /// @param networks in the order in which they are searched
 /// @param hasIpv6 whether the client can use IPv6 addresses of the overlay
-record Scope(List<Network> networks, boolean hasIpv6) {
+/// @param limit the only addresses whose names the client may learn; null for all on its networks
+record Scope(List<Network> networks, boolean hasIpv6, @Nullable Predicate<IpAddress> limit) {
+    Scope(List<Network> networks, boolean hasIpv6) {
+        this(networks, hasIpv6, null);
+    }
+
     enum Sight {
         ORDINARY,
         /// Also the containers that the name must not lead to, but to which Docker's resolver would
@@ -47,10 +53,6 @@ record Scope(List<Network> networks, boolean hasIpv6) {
         static Network of(OverlayNetwork overlay, Container client) {
             ContainerNetwork own = overlay.around(client.address());
             return new Network(own::equals, client.names(), client.isDocker(), client.address());
-        }
-
-        private Match match(NameTable table, String name, boolean withNodes) {
-            return new Match(table.replicas(name, this, withNodes), address);
         }
 
         private Network seeingEverything() {
@@ -88,10 +90,27 @@ record Scope(List<Network> networks, boolean hasIpv6) {
                 true);
     }
 
-    static Scope of(OverlayNetwork overlay, Device device) {
-        ContainerNetwork own = overlay.around(device.address());
-        ContainerNames names = ContainerNames.of(device.name(), List.of(), device.network());
-        return new Scope(List.of(new Network(own::equals, names, false, null)), false);
+    static Scope ofDevice(OverlayNetwork overlay, List<Device> attachments) {
+        List<Network> networks = new ArrayList<>();
+        for (Device each : attachments) {
+            ContainerNames names = ContainerNames.of(each.name(), List.of(), each.network());
+            networks.add(new Network(overlay.around(each.address())::equals, names, false, null));
+        }
+        return new Scope(networks, false);
+    }
+
+    Scope limitedTo(Predicate<IpAddress> addresses) {
+        return new Scope(networks, hasIpv6, addresses);
+    }
+
+    /// Whether the client may learn the names of an address on one of its networks.
+    boolean sees(IpAddress address) {
+        return limit == null || limit.test(address);
+    }
+
+    /// Whether the client sees a name that ends with this one.
+    boolean hasNamesUnder(NameTable table, String name) {
+        return table.hasNamesUnder(name, this::includes, this::sees);
     }
 
     /// Of a client on another node, only the networks are known.
@@ -105,7 +124,7 @@ record Scope(List<Network> networks, boolean hasIpv6) {
 
     /// See [Sight#EVERYTHING].
     Scope seeingEverything() {
-        return new Scope(networks.stream().map(Network::seeingEverything).toList(), hasIpv6);
+        return new Scope(networks.stream().map(Network::seeingEverything).toList(), hasIpv6, limit);
     }
 
     boolean includes(ContainerNetwork network) {
@@ -129,11 +148,11 @@ record Scope(List<Network> networks, boolean hasIpv6) {
         for (Network network : networks) {
             String linked = target(network, name);
             if (!linked.equals(name)) {
-                return network.match(table, linked, false);
+                return match(network, table, linked, false);
             }
         }
         for (Network network : networks) {
-            Match found = network.match(table, name, withNodes);
+            Match found = match(network, table, name, withNodes);
             if (!found.replicas.isEmpty()) {
                 return found;
             }
@@ -142,13 +161,20 @@ record Scope(List<Network> networks, boolean hasIpv6) {
             String suffix = "." + NamedAddress.ofTitle(network.names.network());
             if (name.endsWith(suffix)) {
                 String local = name.substring(0, name.length() - suffix.length());
-                Match found = network.match(table, target(network, local), true);
+                Match found = match(network, table, target(network, local), true);
                 if (!found.replicas.isEmpty()) {
                     return found;
                 }
             }
         }
         return new Match(List.of(), null);
+    }
+
+    private Match match(Network network, NameTable table, String name, boolean withNodes) {
+        List<Replica> all = table.replicas(name, network, withNodes);
+        return new Match(
+                limit == null ? all : all.stream().filter(it -> sees(it.address())).toList(),
+                network.address);
     }
 
     private static String target(Network network, String name) {

@@ -76,10 +76,10 @@ final class Zone {
         // A name above an existing name exists too (RFC 8020).
         boolean exists =
                 !selected.isEmpty()
-                        || table.hasNamesUnder(local, scope::includes)
+                        || scope.hasNamesUnder(table, local)
                         || (selector != null
                                 && (selector.name.isEmpty()
-                                        || table.hasNamesUnder(selector.name, scope::includes)));
+                                        || scope.hasNamesUnder(table, selector.name)));
         return exists
                 ? respond(query, table, selected, ipv6 == Ipv6Answers.ON && scope.hasIpv6())
                 : null;
@@ -167,6 +167,7 @@ final class Zone {
         ContainerNetwork network = cluster.network().around(ipv4);
         if (name == null
                 || !scope.includes(network)
+                || !scope.sees(ipv4)
                 || !(address.isV4() || toIpv6(ipv4).equals(address))) {
             return null;
         }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import warren.agent.machine.ebpf.PermitKey;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.Clients;
@@ -28,7 +29,7 @@ record AdmittedTraffic(AccessFilters filters, Set<IpAddress> omitted) {
         Set<IpAddress> omitted = new HashSet<>();
         long used = 0;
         for (AccessFilters.Target target : filters.targets()) {
-            long needed = count(target);
+            long needed = target.isDevice() ? 0 : count(target);
             if (used + needed > capacity) {
                 omitted.add(target.address());
             } else {
@@ -62,8 +63,17 @@ record AdmittedTraffic(AccessFilters filters, Set<IpAddress> omitted) {
         }
     }
 
+    /// Whether an address has a rule, even a pending rule.
+    boolean restricts(IpAddress address) {
+        return Stream.concat(filters.targets().stream(), filters.pending().stream())
+                .anyMatch(it -> it.address().equals(address));
+    }
+
+    /// Devices never use the fast path.
     private List<AccessFilters.Target> included() {
-        return filters.targets().stream().filter(it -> !omitted.contains(it.address())).toList();
+        return filters.targets().stream()
+                .filter(it -> !it.isDevice() && !omitted.contains(it.address()))
+                .toList();
     }
 
     /// @param known earlier results, by the clients of both entries

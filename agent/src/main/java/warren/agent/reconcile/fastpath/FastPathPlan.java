@@ -84,7 +84,7 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination
                 last,
                 port.mac,
                 port.hostMac,
-                container.rule() != null);
+                map.local().protection(container).hasRules());
     }
 
     /// Both directions must take the same path. So if the fast path cannot receive a peer's VXLAN

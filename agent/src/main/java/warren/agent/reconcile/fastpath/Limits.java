@@ -30,7 +30,7 @@ record Limits(@Nullable String veto, boolean supportsRules, List<IpAddress> quar
         if (quarantined.contains(container.address())) {
             return "quarantined address";
         }
-        if (container.rule() != null && !supportsRules) {
+        if (!supportsRules && admitted.restricts(container.address())) {
             return "an access rule needs CONFIG_NF_CONNTRACK_LABELS";
         }
         return admitted.omitted().contains(container.address())

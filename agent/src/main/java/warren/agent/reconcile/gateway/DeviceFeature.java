@@ -3,11 +3,9 @@ package warren.agent.reconcile.gateway;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,20 +18,21 @@ import warren.agent.machine.device.DeviceSessions;
 import warren.agent.machine.device.Devices;
 import warren.agent.machine.firewall.NftFeature;
 import warren.agent.machine.kernel.PortHolder;
-import warren.agent.machine.metrics.Metric;
-import warren.agent.machine.metrics.Scrape;
 import warren.agent.membership.feature.Check;
 import warren.agent.membership.feature.Feature;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.feature.ReconcileLoop;
 import warren.agent.membership.feature.Registry;
+import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.names.Names;
+import warren.agent.reconcile.gateway.DeviceRequests.Grant;
 import warren.cluster.node.ContainerNetwork;
 import warren.control.ClusterContainer;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
 import warren.control.DeviceStatus;
 import warren.control.Diagnosis;
+import warren.control.LimitedDeviceRequest;
 import warren.control.NewDevice;
 import warren.control.Outcome;
 import warren.control.RefusedException;
@@ -50,45 +49,11 @@ import warren.wireguard.X25519;
 public record DeviceFeature(
         NodeCore core,
         GatewayStep gateway,
-        Names names,
+        NetworkChoice choice,
         AddressPool addresses,
         ReconcileLoop reconciler)
         implements Feature {
-    private static final Metric DEVICES =
-            Metric.of("warren_devices", "Devices whose gateway is this node");
-    private static final Metric DEVICE_INFO =
-            Metric.of(
-                    "warren_device_info",
-                    "The device's address and network",
-                    "name",
-                    "address",
-                    "network");
-    private static final Metric DEVICE_RECEIVE_BYTES_TOTAL =
-            Metric.of(
-                    "warren_device_receive_bytes_total",
-                    "WireGuard bytes received from the device",
-                    "name");
-    private static final Metric DEVICE_TRANSMIT_BYTES_TOTAL =
-            Metric.of(
-                    "warren_device_transmit_bytes_total",
-                    "WireGuard bytes sent to the device",
-                    "name");
-    private static final Metric DEVICE_LAST_HANDSHAKE_SECONDS =
-            Metric.of(
-                    "warren_device_last_handshake_seconds",
-                    "Unix time of the device's last handshake, or 0",
-                    "name");
-    private static final Metric DEVICE_EXPIRY_SECONDS =
-            Metric.of(
-                    "warren_device_expiry_seconds",
-                    "Unix time at which the device expires",
-                    "name");
-
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    /// How long to wait for the first sync after a start, which brings other nodes' networks and
-    /// names.
-    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// How long to wait for the devices' port to become free. The process that served the last
     /// device may still be exiting.
@@ -97,12 +62,14 @@ public record DeviceFeature(
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.DEVICES, _ -> list());
-        registry.addRoute(Routes.ADD_DEVICE, this::add);
+        registry.addRoute(Routes.ADD_DEVICE, request -> add(unlimited(request)));
+        registry.addRoute(Routes.ADD_LIMITED_DEVICE, this::add);
         registry.addRoute(Routes.REMOVE_DEVICE, this::remove);
-        registry.addRoute(Routes.ADD_DEVICE_IF_NEEDED, this::addIfNeeded);
+        registry.addRoute(Routes.ADD_DEVICE_IF_NEEDED, request -> addIfNeeded(unlimited(request)));
+        registry.addRoute(Routes.ADD_LIMITED_DEVICE_IF_NEEDED, this::addIfNeeded);
         registry.addRoute(Routes.REMOVE_DEVICE_IF_NEEDED, this::removeIfNeeded);
         registry.addFindings(Check.CONTAINERS, gateway::problems);
-        registry.addMetrics(this::addMetrics);
+        registry.addMetrics(new DeviceMetrics(core, gateway.sessions)::addTo);
     }
 
     public DeviceChecks checks() {
@@ -114,8 +81,13 @@ public record DeviceFeature(
                 port());
     }
 
+    private static LimitedDeviceRequest unlimited(DeviceRequest request) {
+        return new LimitedDeviceRequest(request, List.of(), null);
+    }
+
     /// Adds a device. A failed request changes nothing.
-    private synchronized NewDevice add(DeviceRequest request) throws IOException {
+    private synchronized NewDevice add(LimitedDeviceRequest limited) throws IOException {
+        DeviceRequest request = limited.device();
         core.rejoiner().requireMember();
         String name = DeviceRequests.name(request);
         Duration ttl = DeviceRequests.ttl(request);
@@ -131,44 +103,35 @@ public record DeviceFeature(
                     given == null
                             ? new X25519().publicKey(generated)
                             : DeviceRequests.publicKey(given);
-            awaitFirstSync();
-            ContainerNetwork network = DeviceRequests.network(request.network(), core);
-            requireRoom(name, key, network);
+            Grant grant = DeviceRequests.grant(limited, choice);
+            requireRoom(name, key, grant.networks());
 
             PublicKey gatewayKey = gatewayKey();
-            Device device = admit(name, key, network, ttl);
+            Device device = admit(name, key, grant, ttl);
             return describe(
-                    device,
-                    given == null ? generated : null,
-                    network,
-                    gatewayKey,
-                    endpoint,
-                    request);
+                    device, given == null ? generated : null, grant, gatewayKey, endpoint, request);
         } finally {
             generated.destroy();
         }
     }
 
     /// A device that exists keeps its expiry, and gets its file again.
-    private synchronized Outcome<NewDevice> addIfNeeded(DeviceRequest request) throws IOException {
-        Device existing = find(DeviceRequests.name(request));
-        if (existing == null) {
-            return Outcome.changed(add(request));
+    private synchronized Outcome<NewDevice> addIfNeeded(LimitedDeviceRequest limited)
+            throws IOException {
+        DeviceRequest request = limited.device();
+        List<Device> existing = find(DeviceRequests.name(request));
+        if (existing.isEmpty()) {
+            return Outcome.changed(add(limited));
         }
-        awaitFirstSync();
-        ContainerNetwork network = DeviceRequests.network(request.network(), core);
-        DeviceRequests.requireSame(request, network, existing);
+        Grant grant = DeviceRequests.grant(limited, choice);
+        DeviceRequests.requireSame(request, grant, existing);
         GatewayEndpoint endpoint = GatewayEndpoint.of(request.endpoint(), core);
         return Outcome.unchanged(
-                describe(existing, null, network, gatewayKey(), endpoint, request));
+                describe(existing.getFirst(), null, grant, gatewayKey(), endpoint, request));
     }
 
-    private void awaitFirstSync() {
-        core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
-    }
-
-    private @Nullable Device find(String name) throws IOException {
-        return reconciler.call(() -> Optional.ofNullable(gateway.devices.find(name))).orElse(null);
+    private List<Device> find(String name) throws IOException {
+        return reconciler.call(() -> gateway.devices.find(name));
     }
 
     private PublicKey gatewayKey() throws IOException {
@@ -178,7 +141,7 @@ public record DeviceFeature(
     private NewDevice describe(
             Device device,
             @Nullable PrivateKey generated,
-            ContainerNetwork network,
+            Grant grant,
             PublicKey gatewayKey,
             GatewayEndpoint endpoint,
             DeviceRequest request) {
@@ -186,7 +149,7 @@ public record DeviceFeature(
                 new WgQuickFile(
                         device,
                         generated,
-                        network.prefix(),
+                        grant.networks().stream().map(ContainerNetwork::prefix).toList(),
                         request.noDns() ? null : Names.DOMAIN,
                         gatewayKey,
                         endpoint.address());
@@ -194,12 +157,15 @@ public record DeviceFeature(
         if (!request.noDns()) {
             dnsProblems().map(Diagnosis::line).forEach(warnings::add);
         }
+        if (grant.reach() != null) {
+            warnings.addAll(choice.warnings(grant.reach(), grant.networks()));
+        }
         return new NewDevice(status(device), file.text(), warnings);
     }
 
     private Stream<Diagnosis> dnsProblems() {
         return Stream.concat(
-                Stream.ofNullable(names.deviceProblem()),
+                Stream.ofNullable(choice.names().deviceProblem()),
                 core.filter().drops().stream().filter(ProblemCode.FIREWALL_DROPS_DNS::matches));
     }
 
@@ -207,13 +173,16 @@ public record DeviceFeature(
         return core.config().get(Settings.DEVICE_PORT);
     }
 
-    private void requireRoom(String name, PublicKey key, ContainerNetwork network)
+    private void requireRoom(String name, PublicKey key, List<ContainerNetwork> networks)
             throws IOException {
-        reconciler.run(() -> gateway.devices.requireAddable(name, key));
-        if (names.isTaken(name, network)) { // DNS would return both addresses
+        reconciler.run(() -> gateway.devices.requireAddable(name, key, networks.size()));
+        for (ContainerNetwork network : networks) {
+            choice.requireUnused(name, network);
+        }
+        if (networks.size() > 1 && core.filter().missing().contains(NftFeature.PORT_REWRITING)) {
             throw RefusedException.of(
-                    "a container, node or device on this network is already named " + name,
-                    "choose another name");
+                    "this kernel does not let nftables rewrite packets, which a device on several networks needs",
+                    "add one device for each network");
         }
         Diagnosis conflict = new PortTable(core.config()).devicePortConflict();
         if (conflict != null) {
@@ -236,27 +205,39 @@ public record DeviceFeature(
         }
     }
 
-    /// Reserves an address, then saves and connects the device. Rolls back if a step fails. The
+    /// Reserves the addresses, then saves and connects the device. Rolls back if a step fails. The
     /// caller must do nothing afterwards that can fail, because the device's private key would be
     /// lost.
-    private Device admit(
-            String name, PublicKey key, ContainerNetwork network, @Nullable Duration ttl)
+    private Device admit(String name, PublicKey key, Grant grant, @Nullable Duration ttl)
             throws IOException {
+        List<String> allocations = new ArrayList<>(List.of(Device.allocation(name)));
         try {
-            IpAddress address = addresses.reserve(Device.allocation(name), network.wish(null));
+            ContainerNetwork first = grant.networks().getFirst();
+            IpAddress address = addresses.reserve(allocations.getFirst(), first.wish(null));
             Device device =
                     new Device(
                             name,
                             key,
                             new PresharedKey(Devices.randomKey(core.host().random())),
                             address,
-                            names.title(network),
-                            ttl == null ? null : DeviceRequests.expiry(core.host().instant(), ttl));
-            reconciler.run(() -> connect(device));
+                            choice.names().title(first),
+                            ttl == null ? null : DeviceRequests.expiry(core.host().instant(), ttl),
+                            address,
+                            grant.reach());
+            List<Device> attachments = new ArrayList<>(List.of(device));
+            for (ContainerNetwork further : grant.networks().subList(1, grant.networks().size())) {
+                String title = choice.names().title(further);
+                allocations.add(Device.allocation(name, title));
+                attachments.add(
+                        device.on(
+                                title,
+                                addresses.reserve(allocations.getLast(), further.wish(null))));
+            }
+            reconciler.run(() -> connect(attachments));
             return device;
         } catch (IOException e) {
             try {
-                reconciler.runEvenIfLate(() -> rollBack(name));
+                reconciler.runEvenIfLate(() -> rollBack(name, allocations));
             } catch (IOException late) {
                 e.addSuppressed(late);
             }
@@ -265,33 +246,30 @@ public record DeviceFeature(
     }
 
     /// Runs on the reconcile loop, and so after any step of [#admit] that has timed out.
-    private void rollBack(String name) throws IOException {
+    private void rollBack(String name, List<String> allocations) throws IOException {
         if (gateway.devices.all().stream().anyMatch(it -> it.name().equals(name))) {
             DeviceStatus _ = disconnect(name);
         } else {
-            addresses.release(Device.allocation(name));
+            for (String allocation : allocations) {
+                addresses.release(allocation);
+            }
         }
     }
 
     /// Runs on the reconcile loop.
-    private void connect(Device device) throws IOException {
-        gateway.devices.add(device);
+    private void connect(List<Device> attachments) throws IOException {
+        gateway.devices.add(attachments);
         reconciler.passNow();
         Diagnosis problem =
                 Stream.concat(
                                 Stream.ofNullable(gateway.tunnelProblem()),
-                                reconciler.problems().stream().filter(DeviceFeature::blocksDevices))
+                                reconciler.problems().stream().filter(ProblemCode::stopsNewTraffic))
                         .findFirst()
                         .orElse(null);
         if (problem != null) {
             throw RefusedException.of(
                     "cannot add the device: " + problem.cause(), problem.remedy());
         }
-    }
-
-    private static boolean blocksDevices(Diagnosis problem) {
-        return ProblemCode.impact(problem) == ProblemCode.Impact.TUNNEL
-                || ProblemCode.RULESET_OUTDATED.matches(problem);
     }
 
     private List<DeviceStatus> list() throws IOException {
@@ -315,7 +293,7 @@ public record DeviceFeature(
 
     private synchronized Outcome<DeviceStatus> removeIfNeeded(DeviceRef request)
             throws IOException {
-        if (find(request.name()) != null) {
+        if (!find(request.name()).isEmpty()) {
             return Outcome.changed(remove(request));
         }
         requireRemovalsDone(); // an earlier attempt may have failed halfway
@@ -323,11 +301,11 @@ public record DeviceFeature(
         return Outcome.unchanged(null);
     }
 
-    /// Success would suggest that the device has no access. Gossip does not say whether a name
-    /// belongs to a device or to a container.
+    /// Success would suggest that the device has no access. A node of version 0.3.0 does not say
+    /// whether a name belongs to a device or to a container.
     private void refuseIfListedElsewhere(String name) throws RefusedException {
-        awaitFirstSync();
-        for (ClusterContainer listed : names.containers()) {
+        choice.awaitFirstSync();
+        for (ClusterContainer listed : choice.names().containers()) {
             if (listed.name().equalsIgnoreCase(name)
                     && !listed.nodeId().equals(core.self().toString())) {
                 throw RefusedException.of(
@@ -369,27 +347,7 @@ public record DeviceFeature(
                 session.ageSeconds(core.host().instant()),
                 session.rxBytes(),
                 session.txBytes(),
-                Objects.toString(device.expires(), null));
-    }
-
-    private void addMetrics(Scrape scrape) {
-        List<Device> all = core.map().get().local().devices();
-        scrape.add(DEVICES, all.size());
-        if (core.config().get(Settings.METRICS_PER_PEER)) {
-            all.forEach(device -> addDevice(scrape, device));
-        }
-    }
-
-    private void addDevice(Scrape scrape, Device device) {
-        String name = device.name();
-        DeviceSessions.Session session = gateway.sessions.of(device);
-        Instant handshake = Objects.requireNonNullElse(session.handshake(), Instant.EPOCH);
-        scrape.info(DEVICE_INFO, name, device.address().toString(), device.network());
-        scrape.add(DEVICE_RECEIVE_BYTES_TOTAL, session.rxBytes(), name);
-        scrape.add(DEVICE_TRANSMIT_BYTES_TOTAL, session.txBytes(), name);
-        scrape.add(DEVICE_LAST_HANDSHAKE_SECONDS, handshake.getEpochSecond(), name);
-        if (device.expires() != null) {
-            scrape.add(DEVICE_EXPIRY_SECONDS, device.expires().getEpochSecond(), name);
-        }
+                Objects.toString(device.expires(), null),
+                Objects.toString(device.reach(), null));
     }
 }

@@ -4,18 +4,21 @@ package warren.agent.reconcile.gateway;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.device.Device;
-import warren.agent.membership.feature.NodeCore;
-import warren.agent.naming.names.Names;
-import warren.cluster.network.NetworkEntry;
-import warren.cluster.network.NetworkTable;
+import warren.agent.naming.access.NetworkChoice;
 import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.OverlayNetwork;
 import warren.control.DeviceRequest;
 import warren.control.Durations;
+import warren.control.LimitedDeviceRequest;
 import warren.control.RefusedException;
+import warren.control.text.NameList;
 import warren.control.text.UserText;
 import warren.net.PublicKey;
 import warren.wireguard.X25519;
@@ -24,6 +27,34 @@ import warren.wireguard.X25519;
 /// have given a private key by mistake.
 final class DeviceRequests {
     private DeviceRequests() {}
+
+    /// What a device may use.
+    ///
+    /// @param networks not empty
+    /// @param reach see [Device#reach]
+    record Grant(List<ContainerNetwork> networks, @Nullable AccessRule reach) {
+        private boolean hasNetworksOf(List<Device> attachments) {
+            return networks.size() == attachments.size()
+                    && IntStream.range(0, networks.size())
+                            .allMatch(i -> networks.get(i).isUsable(attachments.get(i).address()));
+        }
+    }
+
+    static Grant grant(LimitedDeviceRequest request, NetworkChoice choice) throws RefusedException {
+        AccessRule reach = AccessRule.ofRequest(request.reach());
+        choice.awaitFirstSync();
+        Set<ContainerNetwork> networks =
+                new LinkedHashSet<>(List.of(choice.parse(request.device().network())));
+        for (String further : request.furtherNetworks()) {
+            networks.add(choice.parse(further));
+        }
+        if (reach != null && request.device().network() == null && networks.size() == 1) {
+            for (String name : reach.names()) {
+                choice.requireOnDefaultNetwork(name);
+            }
+        }
+        return new Grant(List.copyOf(networks), reach);
+    }
 
     static String name(DeviceRequest request) throws RefusedException {
         if (!Device.isName(request.name())) {
@@ -62,16 +93,24 @@ final class DeviceRequests {
     }
 
     /// Refuses a repeated request unless it describes the existing device.
-    static void requireSame(DeviceRequest request, ContainerNetwork network, Device existing)
+    static void requireSame(DeviceRequest request, Grant grant, List<Device> attachments)
             throws RefusedException {
+        Device existing = attachments.getFirst();
         String given = request.publicKey();
         String difference;
         if (given == null) {
             difference = ", whose file cannot be shown again without --public-key";
         } else if (!publicKey(given).equals(existing.publicKey())) {
             difference = " with another key";
-        } else if (!network.isUsable(existing.address())) {
-            difference = " on network " + existing.network();
+        } else if (!grant.hasNetworksOf(attachments)) {
+            difference =
+                    " on network "
+                            + NameList.all(attachments.stream().map(Device::network).toList());
+        } else if (!Objects.equals(grant.reach(), existing.reach())) {
+            difference =
+                    existing.reach() == null
+                            ? " without --reach"
+                            : " that reaches " + existing.reach();
         } else if ((ttl(request) == null) != (existing.expires() == null)) {
             difference = existing.expires() == null ? " without --ttl" : " with --ttl";
         } else {
@@ -85,46 +124,5 @@ final class DeviceRequests {
     /// The time at which a device expires, rounded up to a whole second.
     static Instant expiry(Instant now, Duration ttl) {
         return now.plus(ttl).plusSeconds(1).minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
-    }
-
-    /// @param text a network's name or subnet; null for the default network
-    static ContainerNetwork network(@Nullable String text, NodeCore core) throws RefusedException {
-        OverlayNetwork overlay = core.cluster().network();
-        NetworkTable table = core.gossip().networks().table();
-        if (text == null || text.equals(Names.COMMON_NETWORK) || text.equals(overlay.toString())) {
-            return overlay.common();
-        }
-        NetworkEntry.Definition named = definition(text, table);
-        if (named == null && text.equalsIgnoreCase(Names.COMMON_NETWORK)) {
-            return overlay.common();
-        }
-        if (named != null) {
-            if (table.conflict(named) != null) {
-                throw RefusedException.of(
-                        "network " + text + " is disabled, because another has its subnet",
-                        "see `warren network list`");
-            }
-            return new ContainerNetwork(overlay, named.subnet());
-        }
-        int number = overlay.isolatedNumber(text);
-        if (number == 0) {
-            throw RefusedException.of(
-                    "there is no network named " + text,
-                    "give a name from `warren network list`, or an isolated subnet");
-        }
-        return new ContainerNetwork(overlay, number);
-    }
-
-    /// The network with exactly this name, or else the only network whose name matches if case is
-    /// ignored.
-    private static NetworkEntry.@Nullable Definition definition(String name, NetworkTable table) {
-        if (table.get(name) instanceof NetworkEntry.Definition exact) {
-            return exact;
-        }
-        List<NetworkEntry.Definition> similar =
-                table.definitions().stream()
-                        .filter(it -> it.name().equalsIgnoreCase(name))
-                        .toList();
-        return similar.size() == 1 ? similar.getFirst() : null;
     }
 }

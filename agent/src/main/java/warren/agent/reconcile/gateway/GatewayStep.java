@@ -176,7 +176,8 @@ public final class GatewayStep {
         InterfaceState state = tunnel.state();
         try {
             recordSessions(state.peers());
-            List<Device> admitted = map.get().local().admittedDevices();
+            List<Device> admitted =
+                    map.get().local().admittedDevices().stream().filter(Device::isFirst).toList();
             InterfaceConfig change =
                     InterfaceConfig.unchanged()
                             .withListenPort(port)

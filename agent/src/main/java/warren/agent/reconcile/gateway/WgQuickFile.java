@@ -3,6 +3,7 @@ package warren.agent.reconcile.gateway;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.kernel.NodeNetwork;
@@ -15,12 +16,12 @@ import warren.net.PublicKey;
 /// Windows apps all accept, and no comments, which would enlarge its QR code.
 ///
 /// @param privateKey null if the device has generated its own key
-/// @param network the addresses of the device's network
+/// @param networks the addresses of the device's networks, starting with its first
 /// @param searchDomain null if the device keeps its own DNS servers
 public record WgQuickFile(
         Device device,
         @Nullable PrivateKey privateKey,
-        IpPrefix network,
+        List<IpPrefix> networks,
         @Nullable String searchDomain,
         PublicKey gateway,
         HostPort endpoint) {
@@ -34,7 +35,7 @@ public record WgQuickFile(
         }
         lines.add("Address = " + device.address() + "/32");
         if (searchDomain != null) {
-            lines.add("DNS = " + Device.dnsServer(network) + ", " + searchDomain);
+            lines.add("DNS = " + Device.dnsServer(networks.getFirst()) + ", " + searchDomain);
         }
         lines.addAll(
                 List.of(
@@ -52,8 +53,9 @@ public record WgQuickFile(
     /// The DNS server gets a route of its own. Otherwise a LAN that uses the start of the network's
     /// range would have the longer prefix, and the device would resolve no name at all.
     private String allowedIps() {
+        String all = networks.stream().map(String::valueOf).collect(Collectors.joining(", "));
         return searchDomain == null
-                ? network.toString()
-                : network + ", " + Device.dnsServer(network) + "/32";
+                ? all
+                : all + ", " + Device.dnsServer(networks.getFirst()) + "/32";
     }
 }

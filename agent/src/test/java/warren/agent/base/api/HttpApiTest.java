@@ -83,7 +83,8 @@ class HttpApiTest {
                                 "ready",
                                 false,
                                 List.of(),
-                                List.of()));
+                                List.of(),
+                                ClusterContainer.Kind.CONTAINER));
         node.routes.add(Routes.CONTAINERS, _ -> containers);
         assertEquals(containers, client.containers());
         node.routes.add(

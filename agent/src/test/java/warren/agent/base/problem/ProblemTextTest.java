@@ -43,8 +43,10 @@ import warren.agent.naming.names.DnsCheckSamples;
 import warren.agent.naming.stable.StableSamples;
 import warren.agent.node.DaemonSamples;
 import warren.agent.node.NodeStartSamples;
+import warren.agent.node.rules.NetworkRuleSamples;
 import warren.agent.node.setup.JoinSamples;
 import warren.agent.reconcile.ReconcileSamples;
+import warren.agent.reconcile.expose.ExposeSamples;
 import warren.agent.reconcile.gateway.DeviceCheckSamples;
 import warren.control.Diagnosis;
 import warren.control.Remedy;
@@ -68,6 +70,7 @@ class ProblemTextTest {
                             DnsCheckSamples.all(),
                             DockerSamples.all(),
                             DoctorSamples.all(),
+                            ExposeSamples.all(),
                             FirewallSamples.all(),
                             GossipSamples.all(),
                             HolderSamples.all(),
@@ -78,6 +81,7 @@ class ProblemTextTest {
                             KeyRotationSamples.all(),
                             MemberSamples.all(),
                             MetricsSamples.all(),
+                            NetworkRuleSamples.all(),
                             NodeStartSamples.all(),
                             ProcessSamples.all(),
                             ReconcileSamples.all(),

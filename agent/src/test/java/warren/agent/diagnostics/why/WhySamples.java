@@ -9,6 +9,7 @@ import warren.agent.diagnostics.why.observe.EndFacts;
 import warren.agent.diagnostics.why.observe.HostPortProblems;
 import warren.agent.diagnostics.why.observe.Listeners;
 import warren.agent.diagnostics.why.observe.ListenersTest;
+import warren.agent.diagnostics.why.observe.Refusal;
 import warren.agent.diagnostics.why.observe.Reply;
 import warren.agent.diagnostics.why.resolve.Connection;
 import warren.agent.diagnostics.why.resolve.ConnectionPlanner;
@@ -17,6 +18,7 @@ import warren.agent.diagnostics.why.resolve.NetworkAdvice.End;
 import warren.agent.diagnostics.why.resolve.NetworkAdvice.Kind;
 import warren.agent.diagnostics.why.resolve.Target;
 import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.AppliedRule;
 import warren.agent.machine.container.Ports;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.host.PingBurst;
@@ -73,11 +75,13 @@ public final class WhySamples {
                 isolated(web, "front", db, List.of("back"), Set.of("back")),
                 isolated(web, "front", db, List.of("back", "front"), Set.of()),
                 isolated(node, "warren", db, List.of("back"), Set.of()),
-                ConnectionProblems.denied("db", AccessRule.parse("backup"), "web", port, "web"),
-                ConnectionProblems.denied("db", AccessRule.parse("any"), "node host-a", port, null),
-                ConnectionProblems.denied("db", AccessRule.parse("none"), "web", port, "web"),
-                ConnectionProblems.unconfirmed(
-                        "db", AccessRule.parse("web"), "web", port, "host-b"),
+                refusal("backup", null, "web", port).denied("web"),
+                refusal("any", null, "node host-a", port).denied(null),
+                refusal("none", null, "web", port).denied("web"),
+                refusal("web", null, "web", port).unconfirmed("host-b"),
+                refusal("backup", "db", "web", port).denied("web"),
+                refusal("none", "*", "web", port).denied("web"),
+                Refusal.outOfReach("guest", AccessRule.parse("wiki:80"), "db:5432"),
                 HostPortProblems.closedToContainers("host-b", port).on("host-b"),
                 HostPortProblems.closedToNodes(
                                 "host-b", IpAddress.parse("fd11:0:7::2"), port, false)
@@ -129,5 +133,16 @@ public final class WhySamples {
                         .closed(),
                 silent.finding(),
                 silent.pause("host-b"));
+    }
+
+    private static Refusal refusal(String rule, String name, String client, Ports port) {
+        return new Refusal(
+                "db",
+                "db",
+                "back",
+                true,
+                new AppliedRule(AccessRule.parse(rule), name),
+                client,
+                port);
     }
 }

@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+import warren.agent.machine.container.AccessRule;
 import warren.net.IpAddress;
 import warren.net.PresharedKey;
 import warren.net.PrivateKey;
@@ -19,13 +21,17 @@ import warren.net.PublicKey;
 final class DevicesFileFuzzTest {
     private static final String SECRET = "QUJDREVGR0hJSktMTU5PUFFSU1RVVldYWVphYmNkZWY=";
 
+    private static final Device GUEST = device("guest", 3, null);
+
     private static final byte[] VALID =
             new DevicesFile(
                             "ab",
                             PrivateKey.ofBase64(SECRET),
                             List.of(
                                     device("a", 1, null),
-                                    device("b", 2, Instant.ofEpochSecond(2_000_000_000))))
+                                    device("b", 2, Instant.ofEpochSecond(2_000_000_000)),
+                                    GUEST,
+                                    GUEST.on("back", IpAddress.parse("10.100.200.2"))))
                     .encode();
 
     private static Device device(String name, int number, Instant expires) {
@@ -37,7 +43,9 @@ final class DevicesFileFuzzTest {
                 PresharedKey.ofBase64(SECRET),
                 IpAddress.parse("10.100.0." + number),
                 "warren",
-                expires);
+                expires,
+                IpAddress.parse("10.100.0." + number),
+                name.equals("guest") ? AccessRule.parse("wiki:80") : null);
     }
 
     /// Each three bytes of the input replace one byte of a valid file.
@@ -78,5 +86,17 @@ final class DevicesFileFuzzTest {
         }
         assertEquals(parsed, DevicesFile.parse(parsed.encode()));
         return true;
+    }
+
+    @Test
+    void aLimitedDeviceIsNotInTheListThatTheLastReleaseReads() {
+        assertEquals(
+                List.of("a", "b"),
+                JsonMapper.shared()
+                        .readTree(VALID)
+                        .path("devices")
+                        .valueStream()
+                        .map(it -> it.path("name").stringValue())
+                        .toList());
     }
 }

@@ -38,6 +38,8 @@ class NftRulesetTest {
     @CsvSource({
         "CONTAINERS, masquerade",
         "CONTAINERS, wr_pins",
+        "CONTAINERS, wr_exposed",
+        "ACCESS, wr_reach",
         "BORROWED, wr_borrowed",
         "RELAY, 40001",
         "VXLAN, fib saddr",
@@ -59,6 +61,7 @@ class NftRulesetTest {
                 """
                 ip saddr != @wr_devices counter drop
                 meta time >= 4000000000 jump wr_expired
+                jump wr_device_source
                 ip saddr != 10.100.192.0/18 ip daddr != 10.100.192.0/18 ip saddr 10.100.0.0/16 ip daddr 10.100.0.0/16 accept
                 ip saddr 10.100.200.0/24 ip daddr 10.100.200.0/24 accept
                 counter drop
@@ -170,6 +173,8 @@ class NftRulesetTest {
     void isolatedNetworksAreFilteredBeforePacketsAreCounted() {
         assertEquals(
                 """
+                iifname . ip daddr @wr_exposed return
+                oifname @wr_forwarders iifname != @wr_inside ct direction reply return
                 ip saddr 10.100.200.0/24 ip daddr 10.100.200.0/24 return
                 ip6 saddr fd22::a64:c800/120 ip6 daddr fd22::a64:c800/120 return
                 ip saddr 10.100.200.0/24 REFUSE

@@ -97,7 +97,8 @@ class NftTableTest {
                                                 IpAddress.v4(0x0a640400 + i),
                                                 network,
                                                 network.address(),
-                                                Instant.ofEpochSecond(4_000_000_000L + i)))
+                                                Instant.ofEpochSecond(4_000_000_000L + i),
+                                                IpAddress.v4(0x0a640400 + i)))
                         .toList();
         NftScript script = new NftScript(Map.of("drop", "drop"), HostFilters.BOTH);
         DeviceRules.addFilters(script, new NftRuleset.Devices(51823, null, all));

@@ -75,7 +75,8 @@ public final class Rulesets {
                         ? new HostPorts(List.of(9100, 5432), List.of(22), 51820, 51821)
                         : NONE_SERVED,
                 used.contains(Use.DEVICES) ? devices() : NftRuleset.Devices.NONE,
-                used.contains(Use.ACCESS) ? access() : AccessFilters.NONE,
+                used.contains(Use.CONTAINERS) ? forwarders() : List.of(),
+                used.contains(Use.ACCESS) ? access(used.contains(Use.DEVICES)) : AccessFilters.NONE,
                 new UnusedAddresses(
                         List.of(
                                 block("10.100.4.0/26", "10.100.0.0/16"),
@@ -89,7 +90,7 @@ public final class Rulesets {
         return new UnusedAddresses.Block(IpPrefix.parse(prefix), IpPrefix.parse(network));
     }
 
-    private static AccessFilters access() {
+    private static AccessFilters access(boolean devices) {
         var web =
                 new Clients(
                         "web",
@@ -109,13 +110,24 @@ public final class Rulesets {
                         .mapToObj(
                                 i ->
                                         new AccessFilters.Target(
-                                                "wrdb" + i,
+                                                i == 0 && devices ? "wrdev" : "wrdb" + i,
                                                 IpAddress.parse("10.100.30." + i),
                                                 permits))
                         .toList(),
                 web.addresses().subList(0, 1),
                 List.of(IpAddress.parse("10.100.4.7")),
-                List.of());
+                List.of(),
+                devices
+                        ? List.of(
+                                new AccessFilters.Target(
+                                        "wrdev", IpAddress.parse("10.100.4.8"), permits))
+                        : List.of());
+    }
+
+    private static List<NftRuleset.Forwarder> forwarders() {
+        return List.of(
+                new NftRuleset.Forwarder("wr01", IpAddress.parse("192.168.1.20")),
+                new NftRuleset.Forwarder("wr03", IpAddress.parse("127.0.0.1")));
     }
 
     private static NftRuleset.Devices devices() {
@@ -124,6 +136,12 @@ public final class Rulesets {
                 IpPrefix.parse("10.100.192.0/18"),
                 List.of(
                         device("10.100.4.8", "10.100.0.0/16", null),
+                        new NftRuleset.DeviceFilter(
+                                IpAddress.parse("10.100.4.10"),
+                                IpPrefix.parse("10.100.0.0/16"),
+                                IpAddress.parse("10.100.0.0"),
+                                null,
+                                IpAddress.parse("10.100.200.8")),
                         device(
                                 "10.100.200.8",
                                 "10.100.200.0/24",
@@ -133,7 +151,11 @@ public final class Rulesets {
     private static NftRuleset.DeviceFilter device(String address, String network, Instant expires) {
         IpPrefix prefix = IpPrefix.parse(network);
         return new NftRuleset.DeviceFilter(
-                IpAddress.parse(address), prefix, prefix.address(), expires);
+                IpAddress.parse(address),
+                prefix,
+                prefix.address(),
+                expires,
+                IpAddress.parse(address));
     }
 
     /// [#FULL] with further containers.
@@ -179,7 +201,18 @@ public final class Rulesets {
                 FULL.tunnel(),
                 containers,
                 new AccessFilters(
-                        targets, randomAddresses(random, 3), randomAddresses(random, 2), pending));
+                        targets,
+                        randomAddresses(random, 3),
+                        randomAddresses(random, 2),
+                        pending,
+                        randomAddresses(random, 3).stream()
+                                .map(
+                                        it ->
+                                                new AccessFilters.Target(
+                                                        "wrdev",
+                                                        it,
+                                                        List.of(randomPermit(random, names))))
+                                .toList()));
     }
 
     private static List<IpAddress> randomAddresses(Random random, int bound) {
@@ -228,6 +261,7 @@ public final class Rulesets {
                                 .toList(),
                         local,
                         List.of(),
+                        List.of(),
                         List.of()));
     }
 
@@ -247,7 +281,12 @@ public final class Rulesets {
         return fullWith(
                 "wg0",
                 containers,
-                new AccessFilters(access.targets(), access.local(), access.quarantined(), pending));
+                new AccessFilters(
+                        access.targets(),
+                        access.local(),
+                        access.quarantined(),
+                        pending,
+                        List.of()));
     }
 
     /// Has the containers of [#withPending].
@@ -258,7 +297,7 @@ public final class Rulesets {
         return fullWith(
                 "wg0",
                 containers,
-                new AccessFilters(List.of(target), List.of(), List.of(), List.of()));
+                new AccessFilters(List.of(target), List.of(), List.of(), List.of(), List.of()));
     }
 
     static NftRuleset withTunnel(String name) {
@@ -282,6 +321,7 @@ public final class Rulesets {
                 FULL.isolation(),
                 FULL.hostPorts(),
                 FULL.devices(),
+                FULL.forwarders(),
                 access,
                 FULL.unused(),
                 FULL.marks());
@@ -299,6 +339,7 @@ public final class Rulesets {
                 NftRuleset.Isolation.NONE,
                 NONE_SERVED,
                 NftRuleset.Devices.NONE,
+                List.of(),
                 AccessFilters.NONE,
                 UnusedAddresses.NONE,
                 FailClosedMarks.NONE);

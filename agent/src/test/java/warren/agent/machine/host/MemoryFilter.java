@@ -2,11 +2,13 @@
 package warren.agent.machine.host;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.BypassedChain;
 import warren.agent.machine.firewall.NftFeature;
 import warren.agent.machine.firewall.NftRuleset;
@@ -31,6 +33,9 @@ public final class MemoryFilter implements PacketFilter {
     private boolean open;
     private boolean openingRefused;
     private int polls;
+
+    /// The containers whose open connections were handed to conntrack.
+    public final List<String> tracked = new ArrayList<>();
     private Runnable onLoad = () -> {};
     private List<BypassedChain> chains = List.of();
 
@@ -112,6 +117,11 @@ public final class MemoryFilter implements PacketFilter {
         rules = wanted;
         certain = true;
         onLoad.run();
+    }
+
+    @Override
+    public void trackOpenFlows(List<Container> containers) {
+        containers.forEach(it -> tracked.add(it.title()));
     }
 
     @Override

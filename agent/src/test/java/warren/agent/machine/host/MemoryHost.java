@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Attacher;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.FakeAttacher;
+import warren.agent.machine.container.FakeForwarders;
+import warren.agent.machine.container.Forwarders;
 import warren.agent.machine.dns.DnsHandler;
 import warren.agent.machine.dns.DnsListeners;
 import warren.agent.machine.ebpf.FailClosedFilters;
@@ -273,6 +275,11 @@ public final class MemoryHost implements Host {
     @Override
     public boolean removeFastPath() {
         return false;
+    }
+
+    @Override
+    public Forwarders forwarders(Path runDirectory) {
+        return new FakeForwarders(containers());
     }
 
     @Override

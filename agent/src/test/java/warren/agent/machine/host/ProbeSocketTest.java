@@ -85,6 +85,7 @@ class ProbeSocketTest {
                         NftRuleset.Isolation.NONE,
                         new HostPorts(List.of(), List.of(), PORT, 51821),
                         NftRuleset.Devices.NONE,
+                        List.of(),
                         AccessFilters.NONE,
                         UnusedAddresses.NONE,
                         FailClosedMarks.NONE);

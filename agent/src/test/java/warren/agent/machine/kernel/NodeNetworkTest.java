@@ -282,7 +282,8 @@ class NodeNetworkTest {
                                         host,
                                         IpAddress.parse("10.100.4.2"),
                                         IpAddress.parse("fd22::a64:402"),
-                                        NodeNetwork.gateways(OverlayNetwork.DEFAULT.common())))
+                                        NodeNetwork.gateways(OverlayNetwork.DEFAULT.common()),
+                                        false))
                         : List.of(),
                 null);
     }

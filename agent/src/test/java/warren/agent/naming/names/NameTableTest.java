@@ -108,7 +108,7 @@ class NameTableTest {
     private static List<Object> answers(NameTable table) {
         return List.of(
                 NAMES.stream().map(name -> table.find(name, _ -> true, true)).toList(),
-                table.hasNamesUnder("main", _ -> true),
+                table.hasNamesUnder("main", _ -> true, _ -> true),
                 table.starting(_ -> true),
                 String.valueOf(table.nameOf(IpAddress.parse("10.100.2.1"))));
     }

@@ -39,6 +39,7 @@ import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.dns.DnsHeader;
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.NetworkRules;
 import warren.agent.membership.map.TestMaps;
 import warren.cluster.node.Claim;
 import warren.cluster.node.Member;
@@ -138,6 +139,7 @@ class ResolverTest implements Resolver.Directory {
                 here,
                 List.of(),
                 new NamedAddress("self", IpAddress.parse("10.100.0.1")),
+                NetworkRules.NONE,
                 OwnMarkers.NONE,
                 0);
     }
@@ -152,6 +154,7 @@ class ResolverTest implements Resolver.Directory {
                         there,
                         List.of(),
                         new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
+                        NetworkRules.NONE,
                         new OwnMarkers(List.of(), List.of(), reserved, Map.of(), Set.of()),
                         0);
         NetworkMap map = TestMaps.of(self, member);
@@ -458,7 +461,13 @@ class ResolverTest implements Resolver.Directory {
         List<Container> stuck = List.of(unnamed(APP));
         LocalNames first =
                 LocalNames.NONE.next(
-                        TestNodes.DESCRIPTOR.network(), stuck, List.of(), null, OwnMarkers.NONE, 0);
+                        TestNodes.DESCRIPTOR.network(),
+                        stuck,
+                        List.of(),
+                        null,
+                        NetworkRules.NONE,
+                        OwnMarkers.NONE,
+                        0);
         assertEquals(2, first.published().size());
         assertEquals(
                 List.of(),
@@ -467,6 +476,7 @@ class ResolverTest implements Resolver.Directory {
                                 stuck,
                                 List.of(),
                                 null,
+                                NetworkRules.NONE,
                                 OwnMarkers.NONE,
                                 TimeUnit.MINUTES.toNanos(1))
                         .published());

@@ -50,7 +50,8 @@ class LimitsTest {
                 List.of(target(1, 20_000), target(2, 20_000), target(3, 10));
         AdmittedTraffic admitted =
                 AdmittedTraffic.of(
-                        new AccessFilters(targets, List.of(), List.of(), List.of()), 1 << 16);
+                        new AccessFilters(targets, List.of(), List.of(), List.of(), List.of()),
+                        1 << 16);
         Limits limits = Limits.NONE;
 
         List<PermitKey> permits = new ArrayList<>();
@@ -88,6 +89,15 @@ class LimitsTest {
         assertNull(limits.exclusion(container(1, null), AdmittedTraffic.NONE));
         assertEquals(
                 "an access rule needs CONFIG_NF_CONNTRACK_LABELS",
-                limits.exclusion(container(1, AccessRule.parse("web")), AdmittedTraffic.NONE));
+                limits.exclusion(
+                        container(1, AccessRule.parse("web")),
+                        AdmittedTraffic.of(
+                                new AccessFilters(
+                                        List.of(target(1, 1)),
+                                        List.of(),
+                                        List.of(),
+                                        List.of(),
+                                        List.of()),
+                                100)));
     }
 }

@@ -34,6 +34,8 @@ import warren.systemtest.Manual;
 ///
 ///     web, peer (isolated), stranger ── a ─┬─ gateway, another stranger
 ///      db, vault (isolated), stranger ── b ─┘
+///
+/// `queue` and `files`, also on b, have only the rules of their networks.
 @Tag("root")
 @Tag("docker")
 @Scenario
@@ -64,7 +66,19 @@ final class FailClosedTest {
                             "back",
                             "10.100.200.5",
                             "peer",
-                            "--network=name=back,ip=10.100.200.5"));
+                            "--network=name=back,ip=10.100.200.5"),
+                    new Target(
+                            "queue",
+                            "warren",
+                            "10.100.0.7",
+                            "web",
+                            "--network=name=warren,ip=10.100.0.7"),
+                    new Target(
+                            "files",
+                            "closed",
+                            "10.100.201.5",
+                            "guard",
+                            "--network=name=closed,ip=10.100.201.5"));
 
     @AutoClose private static DockerCluster cluster;
     private static WarrenNode b;
@@ -78,6 +92,9 @@ final class FailClosedTest {
         docker = cluster.onB;
         host = b.machine();
         b.warren("network", "create", "back", "--subnet", "10.100.200.0/24").orFail();
+        b.warren("network", "create", "closed", "--subnet", "10.100.201.0/24").orFail();
+        cluster.a.warren("access", "set", "queue", "web").orFail();
+        cluster.a.warren("access", "set", "*", "guard", "--network", "closed").orFail();
         List<String> all = new ArrayList<>();
         for (Target target : TARGETS) {
             host.sh("mkdir -p " + target.arrivals());
@@ -89,6 +106,9 @@ final class FailClosedTest {
         }
         cluster.a.container("web", null);
         cluster.a.container("peer", "10.100.200.9");
+        cluster.a.container("guard", "10.100.201.9");
+        cluster.a.container("neighbour", "10.100.201.10");
+        knock(cluster.a, "neighbour", addresses(TARGETS.getLast()));
         TARGETS.forEach(it -> knock(cluster.a, it.client, addresses(it)));
         for (WarrenNode node : List.of(cluster.a, b)) {
             node.container("stranger", null);
@@ -113,7 +133,8 @@ final class FailClosedTest {
                                 "inet (\\d+[.]\\d+[.]\\d+[.])",
                                 host.sh("ip address show docker_gwbridge"))
                         .getFirst();
-        List<String> addresses = IntStream.rangeClosed(2, 4).mapToObj(it -> network + it).toList();
+        List<String> addresses =
+                IntStream.rangeClosed(2, 1 + TARGETS.size()).mapToObj(it -> network + it).toList();
         cluster.gateway.sh("ip route add " + network + "0/24 via 10.9.0.2");
         cluster.gateway.start(
                 cluster.gateway.file("/run/knock.log"), UdpKnock.sender("lan", addresses));

@@ -35,7 +35,7 @@ final class OutsideServicesTest {
     }
 
     @Test
-    void aForwardingContainerNamesAMachineOutsideWarren() throws IOException {
+    void aMachineOutsideWarrenGetsAName() throws IOException {
         cluster.gateway.start(
                 cluster.gateway.file("/run/nas.log"),
                 "busybox",
@@ -46,7 +46,7 @@ final class OutsideServicesTest {
                 "-e",
                 "echo",
                 "files");
-        StandInImages.socat(b);
+
         b.machine()
                 .sh(
                         Manual.shellBlocks(
@@ -54,6 +54,7 @@ final class OutsideServicesTest {
                                                 "docs/guides/services.md",
                                                 "Services outside Warren's networks"))
                                 .getFirst()
+                                .replace("warren", Dist.launcher())
                                 .replace("192.168.1.20", DockerCluster.GATEWAY));
         awaitReply("nas 445", "files");
         // The client keeps its side open, so `nc` ends only if the machine's close arrives.
@@ -75,11 +76,13 @@ final class OutsideServicesTest {
     }
 
     @Test
-    void aServiceOnTheHostsNetworkIsReachedByItsNodesName() {
+    void aServiceOnTheHostsNetworkIsReachedByItsOwnNameAndByItsNodesName() {
         cluster.b.configure("serve = 8080");
         cluster.b.upgrade(Dist.launcher());
         b.machine().sh("docker run --detach --network host busybox nc -ll -p 8080 -e echo host");
         awaitReply("b.warren.internal 8080", "host");
+        cluster.b.warren("expose", "add", "admin", "localhost", "--ports", "8080").orFail();
+        awaitReply("admin 8080", "host");
     }
 
     private static void awaitReply(String target, String reply) {

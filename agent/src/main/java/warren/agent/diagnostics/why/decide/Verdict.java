@@ -82,6 +82,11 @@ public record Verdict(Observation seen) {
                                                 ConnectionProblems.refusedBehindHost(connection))
                                         : null),
                         new Row(true, REFUSED_BY_RULE, atDestination(port.refusal())),
+                        // The destination's node has tried an exposed machine itself.
+                        new Row(
+                                closed != null && ProblemCode.EXPOSED_UNREACHABLE.matches(closed),
+                                refused ? NOTHING_LISTENS : NO_PATH,
+                                closed),
                         // A node refuses connections to an address that has no container.
                         new Row(refused, NO_PATH, absent),
                         // The destination or a firewall has refused the connection.
@@ -158,7 +163,9 @@ public record Verdict(Observation seen) {
     }
 
     private @Nullable Diagnosis atDestination(@Nullable Diagnosis problem) {
-        return problem == null ? null : problem.on(seen.connection().to().nodeName());
+        return problem == null || problem.node() != null
+                ? problem
+                : problem.on(seen.connection().to().nodeName());
     }
 
     private Stream<Diagnosis> faults() {

@@ -8,92 +8,17 @@ import warren.agent.base.problem.FirewallText;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.why.resolve.Connection;
 import warren.agent.diagnostics.why.resolve.Target;
-import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Ports;
 import warren.agent.machine.firewall.StableRules;
 import warren.agent.machine.host.PingBurst;
 import warren.agent.naming.names.Names;
 import warren.control.Diagnosis;
 import warren.control.Remedy;
-import warren.control.text.RuleText;
 import warren.control.text.ShellText;
 import warren.net.IpAddress;
 
 /// The text of the problems that `warren why` finds between two ends. Pure.
 public final class ConnectionProblems {
     private ConnectionProblems() {}
-
-    /// @param service the name that also covers the client's other replicas; null for a node
-    public static Diagnosis denied(
-            String target, AccessRule rule, String client, Ports ports, @Nullable String service) {
-        Diagnosis denied = refusal(target, rule, client, ports);
-        String warning = RuleText.wildcardWarning(rule.toString());
-        if (warning != null) {
-            denied = denied.because(warning);
-        }
-        if (rule.entries().isEmpty()) {
-            denied =
-                    denied.because(
-                                    "a wrong label or option also gives a Docker container that rule")
-                            .fix(
-                                    "if you have written another rule, look for the mistake on the node of "
-                                            + target,
-                                    "warren status");
-        }
-        String entry = service + Connection.portSuffix(ports);
-        String change =
-                rule.entries().isEmpty()
-                        ? "if you have written \"none\", replace the rule (%s) with \"%s\""
-                                .formatted(AccessRule.OPTION, entry)
-                        : "add \"%s\" to the rule (%s)".formatted(entry, AccessRule.OPTION);
-        return service == null
-                ? denied.because("a rule cannot name a node, and only `*` admits other nodes")
-                        .fix(
-                                "test from the container that is meant to connect",
-                                "warren why CONTAINER "
-                                        + ShellText.quote(target + Connection.portSuffix(ports)))
-                : denied.fix(change + ", and recreate " + target);
-    }
-
-    /// For a client whose Compose service has the name of a service in the target's own project.
-    ///
-    /// @param entry the name by which a rule admits the client nevertheless
-    public static Diagnosis deniedToOtherProject(
-            String target,
-            AccessRule rule,
-            String client,
-            Ports ports,
-            String service,
-            String entry) {
-        return refusal(target, rule, client, ports)
-                .because(
-                        "in the rule, %s means the service of %s's own Compose project, and %s belongs to another project"
-                                .formatted(service, target, client))
-                .fix("let " + client + " use a service of its own project")
-                .fix(
-                        "only if both projects are meant to use %s, add \"%s\" to the rule (%s), and recreate %1$s"
-                                .formatted(
-                                        target,
-                                        entry + Connection.portSuffix(ports),
-                                        AccessRule.OPTION));
-    }
-
-    public static Diagnosis unconfirmed(
-            String target, AccessRule rule, String client, Ports ports, String node) {
-        return refusal(target, rule, client, ports)
-                .because(
-                        "the rule lists "
-                                + client
-                                + ", but the client's node has not confirmed its address")
-                .fix("look for the reason on " + node, "warren status");
-    }
-
-    private static Diagnosis refusal(String target, AccessRule rule, String client, Ports ports) {
-        String port = ports.first() == 0 ? "" : " on " + Connection.portText(ports);
-        return ProblemCode.ACCESS_DENIED
-                .of("the access rule of " + target + " refuses " + client + port)
-                .because("the rule is \"" + rule + "\"");
-    }
 
     /// For a refused connection to a destination whose sockets are unknown, such as a device.
     public static Diagnosis refused(Connection connection) {

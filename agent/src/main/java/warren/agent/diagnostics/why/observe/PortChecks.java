@@ -70,9 +70,18 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
         return ipv4 != null && targets.names().withRules().contains(ipv4);
     }
 
+    private boolean isExposed(Connection connection) {
+        return connection.address().isV4() && targets.names().isExposed(connection.address());
+    }
+
     public State check(Connection connection) {
         boolean hasRule = hasRule(connection);
-        if (connection.isolation() != null || (!hasRule && !connection.hasPort())) {
+        CheckResult outOfReach = local.checkReach(connection);
+        if (outOfReach != null) {
+            return new State(outOfReach, false, null, null, null, null, null);
+        }
+        if (connection.isolation() != null
+                || (!hasRule && !connection.hasPort() && !isExposed(connection))) {
             return State.unchecked(hasRule);
         }
 

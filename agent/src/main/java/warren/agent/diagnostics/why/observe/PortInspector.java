@@ -8,17 +8,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.diagnostics.remote.Request;
+import warren.agent.diagnostics.why.resolve.Connection;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Container;
-import warren.agent.machine.container.PendingRule;
+import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.container.Ports;
+import warren.agent.machine.device.Device;
 import warren.agent.machine.firewall.HostPorts;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Restricted;
 import warren.agent.naming.access.Admissions;
-import warren.agent.naming.access.ClientSelector;
 import warren.agent.naming.names.Names;
+import warren.agent.reconcile.expose.ExposeProblems;
+import warren.agent.reconcile.expose.TargetProbe;
 import warren.cluster.node.NodeAddress;
 import warren.control.Diagnosis;
 import warren.control.PortReport;
@@ -28,7 +32,7 @@ import warren.net.IpAddress;
 /// Thread-safe.
 public record PortInspector(
         Host host, LiveMap map, Names names, Supplier<Admissions> admissions, HostPorts hostPorts) {
-    private static final String ABOUT = "rule";
+    static final String ABOUT = "rule";
 
     public PortReport handle(Request.Access request) {
         IpAddress target = request.target();
@@ -51,24 +55,11 @@ public record PortInspector(
                         : source.equals(hostAddress) || source.equals(now.ipv4(target));
         CheckResult rule = CheckResult.passed(ABOUT, "no access rule applies");
         List<Ports> admitted = List.of(Ports.ALL);
-        if (!exempt && container != null && container.rule() != null) {
-            List<AccessRule.Entry> entries = admissions.get().admitting(container, source);
-            admitted = entries.stream().map(AccessRule.Entry::ports).toList();
-            String who = (source == null ? "node " : "") + sender;
-            // A name that the rule already uses may cover all replicas of the client.
-            who =
-                    entries.stream()
-                            .filter(it -> !it.isForAnyone())
-                            .map(AccessRule.Entry::name)
-                            .findFirst()
-                            .orElse(who);
-            rule =
-                    decide(
-                            container,
-                            entries.stream().filter(it -> it.ports().overlaps(ports)).toList(),
-                            who,
-                            source,
-                            ports);
+        Restricted restricted = now.restricted(target);
+        if (!exempt && restricted != null && restricted.protection().hasRules()) {
+            var inspector = new RuleInspector(now, names, admissions.get());
+            admitted = inspector.admittedPorts(restricted, source);
+            rule = inspector.check(restricted, sender, source, ports);
         } else if (!exempt && toHost && ports.first() != 0 && !isServed(target, ports)) {
             rule =
                     CheckResult.failed(
@@ -84,6 +75,10 @@ public record PortInspector(
         boolean admitsPing = admitted.stream().anyMatch(Ports.PING::overlaps);
         Integer substitute = admitsPing || ports.first() != 0 ? null : firstTcpPort(admitted);
         Ports tried = substitute == null ? ports : Ports.parse(":" + substitute + "/tcp");
+        ExposedMachine exposed = container == null ? null : now.local().machineBehind(container);
+        if (container != null && exposed != null) {
+            return forwarding(exposed, container, rule, admitted, ports);
+        }
         Listeners sockets =
                 tried.first() != 0 && !rule.isBad() && (toHost || container != null)
                         ? listeners(sender, container, target, tried)
@@ -95,6 +90,73 @@ public record PortInspector(
                 sockets == null ? null : Objects.toString(sockets.accepting(), null),
                 sockets == null || substitute != null ? null : sockets.closed(),
                 sockets == null ? null : sockets.overloaded());
+    }
+
+    /// The namespace of an exposed machine answers pings itself, so a port of the machine is tried
+    /// even if the user has named none.
+    private PortReport forwarding(
+            ExposedMachine machine,
+            Container forwarder,
+            CheckResult rule,
+            List<Ports> admitted,
+            Ports ports) {
+        List<Ports> open =
+                machine.ports().stream()
+                        .flatMap(
+                                own ->
+                                        admitted.stream()
+                                                .filter(own::overlaps)
+                                                .map(own::intersection))
+                        .toList();
+        Integer substitute = ports.first() == 0 ? firstTcpPort(open) : null;
+        Ports tried = substitute == null ? ports : Ports.parse(":" + substitute + "/tcp");
+        Diagnosis closed = null;
+        boolean probed = false;
+        if (tried.first() != 0 && !machine.forwards(tried)) {
+            closed = ExposeProblems.notForwarded(machine, Connection.portText(tried));
+        } else if (tried.first() != 0
+                && !rule.isBad()
+                && tried.protocols().contains(Ports.Protocol.TCP)) {
+            closed = new TargetProbe(host).test(machine, forwarder, tried.first());
+            probed = true;
+        }
+        return new PortReport(
+                rule.toMessage(map.get().own().name()),
+                admitted.stream().anyMatch(Ports.PING::overlaps),
+                substitute,
+                probed && closed == null ? machine.target().toString() : null,
+                closed,
+                null);
+    }
+
+    /// Why a limited device on this node may not make a connection; null if it may, or if the
+    /// source
+    /// is no such device.
+    @Nullable CheckResult checkReach(Connection connection) {
+        NetworkMap now = map.get();
+        IpAddress source = connection.from().workload();
+        Device device = source == null ? null : now.device(source);
+        AccessRule reach = device == null ? null : device.reach();
+        if (device == null || reach == null) {
+            return null;
+        }
+        boolean toGateway = connection.to().isNode() && connection.to().node() == null;
+        Ports ports = connection.ports();
+        boolean listed =
+                admissions
+                        .get()
+                        .admitting(device.address(), reach, now.ipv4(connection.address()))
+                        .stream()
+                        .anyMatch(it -> it.ports().overlaps(ports));
+        return listed && !toGateway
+                ? null
+                : CheckResult.failed(
+                        ABOUT,
+                        Refusal.outOfReach(
+                                        device.name(),
+                                        reach,
+                                        connection.to().name() + Connection.portSuffix(ports))
+                                .on(now.own().name()));
     }
 
     private IpAddress nodeAddress() {
@@ -137,72 +199,5 @@ public record PortInspector(
         } catch (IOException _) {
             return null;
         }
-    }
-
-    /// @param source null for a node
-    private CheckResult decide(
-            Container container,
-            List<AccessRule.Entry> admitting,
-            String who,
-            @Nullable IpAddress source,
-            Ports ports) {
-        AccessRule rule = Objects.requireNonNull(container.rule());
-        String name = container.title();
-        if (container.rulePending()) {
-            return CheckResult.failed(ABOUT, PendingRule.describe(container));
-        }
-        Diagnosis limit = admissions.get().limitProblem(container);
-        if (limit != null) {
-            return CheckResult.failed(ABOUT, limit);
-        }
-        if (!admitting.isEmpty()) {
-            return CheckResult.passed(
-                    ABOUT,
-                    "the access rule of %s admits %s by \"%s\""
-                            .formatted(name, who, new AccessRule(admitting)));
-        }
-        boolean listed =
-                source != null
-                        && rule.entries().stream()
-                                .filter(it -> it.ports().overlaps(ports))
-                                .filter(it -> !it.isForAnyone())
-                                .map(
-                                        it ->
-                                                ClientSelector.of(
-                                                        it,
-                                                        container,
-                                                        map.get().cluster().network()))
-                                .flatMap(it -> it.find(names).stream())
-                                .anyMatch(it -> it.address().equals(source));
-        if (listed) {
-            return CheckResult.failed(
-                    ABOUT,
-                    ConnectionProblems.unconfirmed(name, rule, who, ports, map.get().own().name()));
-        }
-        return CheckResult.failed(
-                ABOUT,
-                source == null
-                        ? ConnectionProblems.denied(name, rule, who, ports, null)
-                        : denied(container, rule, who, source, ports));
-    }
-
-    private Diagnosis denied(
-            Container container, AccessRule rule, String who, IpAddress source, Ports ports) {
-        String service = names.serviceNameOf(source);
-        String project = container.names().project().name();
-        if (service == null
-                || !names.hasService(project, service)
-                || !names.isInOtherProject(source, project)) {
-            return ConnectionProblems.denied(
-                    container.title(), rule, who, ports, Objects.requireNonNullElse(service, who));
-        }
-        String other = names.projectNameOf(source);
-        return ConnectionProblems.deniedToOtherProject(
-                container.title(),
-                rule,
-                who,
-                ports,
-                service,
-                other == null ? who : service + "." + other);
     }
 }

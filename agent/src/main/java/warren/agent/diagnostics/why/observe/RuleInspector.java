@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why.observe;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import warren.agent.base.problem.CheckResult;
+import warren.agent.machine.container.AccessRule;
+import warren.agent.machine.container.AppliedRule;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.PendingRule;
+import warren.agent.machine.container.Ports;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.Restricted;
+import warren.agent.naming.access.Admissions;
+import warren.agent.naming.access.ClientSelector;
+import warren.agent.naming.names.Names;
+import warren.cluster.network.NetworkEntry;
+import warren.cluster.node.NamedAddress;
+import warren.control.Diagnosis;
+import warren.net.IpAddress;
+
+/// Explains what the access rules of a container or device on this node do with one client.
+record RuleInspector(NetworkMap map, Names names, Admissions admissions) {
+    /// The ports at which all of the target's rules admit a client.
+    ///
+    /// @param source null for a node
+    List<Ports> admittedPorts(Restricted target, @Nullable IpAddress source) {
+        List<Ports> common = List.of(Ports.ALL);
+        for (AppliedRule applied : target.protection().rules()) {
+            List<Ports> before = common;
+            common =
+                    admissions.admitting(target.address(), applied.rule(), source).stream()
+                            .map(AccessRule.Entry::ports)
+                            .flatMap(
+                                    it ->
+                                            before.stream()
+                                                    .filter(it::overlaps)
+                                                    .map(it::intersection))
+                            .distinct()
+                            .toList();
+        }
+        return common;
+    }
+
+    /// Reports the first rule that refuses the client.
+    ///
+    /// @param source null for a node
+    CheckResult check(Restricted target, String sender, @Nullable IpAddress source, Ports ports) {
+        Container container = map.container(target.address());
+        Diagnosis closed =
+                container != null && target.protection().pending()
+                        ? PendingRule.describe(container)
+                        : admissions.limitProblem(target);
+        if (closed != null) {
+            return CheckResult.failed(PortInspector.ABOUT, closed);
+        }
+        String who = (source == null ? "node " : "") + sender;
+        List<String> reasons = new ArrayList<>();
+        for (AppliedRule applied : target.protection().rules()) {
+            List<AccessRule.Entry> entries =
+                    admissions.admitting(target.address(), applied.rule(), source);
+            // A name that the rule already uses may cover all replicas of the client.
+            who =
+                    entries.stream()
+                            .filter(it -> !it.isForAnyone())
+                            .map(AccessRule.Entry::name)
+                            .findFirst()
+                            .orElse(who);
+            List<AccessRule.Entry> admitting =
+                    entries.stream().filter(it -> it.ports().overlaps(ports)).toList();
+            if (admitting.isEmpty()) {
+                return CheckResult.failed(
+                        PortInspector.ABOUT,
+                        explain(refusal(target, applied, who, ports), target, source));
+            }
+            reasons.add("\"" + new AccessRule(admitting) + "\"" + Refusal.origin(applied));
+        }
+        return CheckResult.passed(
+                PortInspector.ABOUT,
+                "the access rule of %s admits %s by %s"
+                        .formatted(target.title(), who, String.join(", and by ", reasons)));
+    }
+
+    private Refusal refusal(Restricted target, AppliedRule applied, String who, Ports ports) {
+        String network = names.title(map.cluster().network().around(target.address()));
+        boolean isNamed = network.equals(Names.COMMON_NETWORK) || NetworkEntry.isName(network);
+        Container container = map.container(target.address());
+        String service = names.serviceNameOf(target.address());
+        return new Refusal(
+                target.title(),
+                service == null
+                        ? NamedAddress.ofTitle(target.title())
+                        : service + "." + target.project(),
+                isNamed ? network : null,
+                container != null && !container.isExposed(),
+                applied,
+                who,
+                ports);
+    }
+
+    private Diagnosis explain(Refusal refusal, Restricted target, @Nullable IpAddress source) {
+        if (source == null) {
+            return refusal.denied(null);
+        }
+        boolean listed =
+                refusal.applied().rule().entries().stream()
+                        .filter(it -> it.ports().overlaps(refusal.ports()) && !it.isForAnyone())
+                        .flatMap(
+                                it ->
+                                        ClientSelector.of(it, target, map.cluster().network())
+                                                .find(names)
+                                                .stream())
+                        .anyMatch(it -> it.address().equals(source));
+        if (listed) {
+            return refusal.unconfirmed(map.own().name());
+        }
+        String service = names.serviceNameOf(source);
+        String project = Objects.requireNonNullElse(target.project(), "");
+        if (service == null
+                || !names.hasService(project, service)
+                || !names.isInOtherProject(source, project)) {
+            return refusal.denied(Objects.requireNonNullElse(service, refusal.client()));
+        }
+        String other = names.projectNameOf(source);
+        return refusal.deniedToOtherProject(
+                service, other == null ? refusal.client() : service + "." + other);
+    }
+}

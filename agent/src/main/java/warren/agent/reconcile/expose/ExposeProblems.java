@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.reconcile.expose;
+
+import java.io.IOException;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.container.ExposedMachine;
+import warren.control.Diagnosis;
+
+/// The text of the problems of exposed machines. Pure.
+public final class ExposeProblems {
+    private ExposeProblems() {}
+
+    static Diagnosis notAttached(String name, IOException failure) {
+        return ProblemCode.EXPOSE_FAILED
+                .of("the exposed machine " + name + " is not connected")
+                .because(String.valueOf(failure.getMessage()))
+                .fix(
+                        "remove it on this node, and then add it again",
+                        "warren expose remove " + name);
+    }
+
+    static Diagnosis notRemoved(IOException failure) {
+        return ProblemCode.EXPOSE_FAILED
+                .of("cannot clean up after a machine that is no longer exposed")
+                .because(String.valueOf(failure.getMessage()))
+                .fix(ProblemCode.CHECK_LOG);
+    }
+
+    /// @param port a single port, as in "port 22/tcp"
+    public static Diagnosis notForwarded(ExposedMachine machine, String port) {
+        return ProblemCode.NOTHING_LISTENS
+                .of("%s does not forward %s".formatted(machine.name(), port))
+                .because("it is an exposed machine with the ports " + machine.portsText())
+                .fix(
+                        "remove it on its node, and add it again with more ports",
+                        "warren expose remove " + machine.name());
+    }
+
+    /// @param refused whether the machine has refused the connection, and not ignored it
+    static Diagnosis unanswered(ExposedMachine machine, int port, boolean refused) {
+        String target = machine.target() + ":" + port;
+        Diagnosis problem =
+                ProblemCode.EXPOSED_UNREACHABLE.of(
+                        "%s leads to %s, which %s"
+                                .formatted(
+                                        machine.name(),
+                                        target,
+                                        refused ? "refuses connections" : "does not answer"));
+        if (refused) {
+            return problem.fix(
+                    "check that the server runs there, and listens on that address and port");
+        }
+        return ExposedMachine.isLoopback(machine.target())
+                ? problem.fix(
+                        "allow the port from %s in this host's firewall"
+                                .formatted(machine.address()))
+                : problem.fix(
+                                "check that the machine runs, and that this node reaches it",
+                                "ping " + machine.target())
+                        .fix("allow the port from this node in the machine's firewall");
+    }
+
+    public static Diagnosis asSource(String name) {
+        return ProblemCode.EXPOSED_UNREACHABLE
+                .of(name + " is an exposed machine, so it cannot open connections into the overlay")
+                .fix(
+                        "if the machine can run WireGuard, add it as a device too",
+                        "warren device add NAME");
+    }
+}
