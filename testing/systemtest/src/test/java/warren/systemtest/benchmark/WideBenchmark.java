@@ -46,6 +46,15 @@ final class WideBenchmark {
     }
 
     @Test
+    void access() throws IOException {
+        for (int containers : sizes(30, 300)) {
+            try (var part = new AccessCosts(costs, containers)) {
+                part.measure();
+            }
+        }
+    }
+
+    @Test
     void stable() throws IOException {
         for (int clients : sizes(30, 300)) {
             try (var part = new StableCosts(costs, clients)) {
