@@ -41,9 +41,6 @@ final class DeviceCommand {
     private static final Option TTL =
             Option.valued(
                     "--ttl", "DURATION", "time until it is removed, such as 8h (default: never)");
-    private static final List<Option> OF_ADD =
-            List.of(NETWORK, REACH, PUBLIC_KEY, ENDPOINT, NO_DNS, TTL);
-
     private static final int NODES_SHOWN = 10;
 
     static final Subcommand COMMAND =
@@ -67,16 +64,7 @@ final class DeviceCommand {
 
     private static int run(Arguments arguments, Console console)
             throws IOException, UsageException {
-        String action = arguments.operand(0);
-        for (Option option : OF_ADD) {
-            if (arguments.has(option) && !action.equals("add")) {
-                throw new UsageException("only add takes " + option.name());
-            }
-        }
-        if (arguments.has(ALL) && !List.of("list", "ls").contains(action)) {
-            throw new UsageException("only list takes --all");
-        }
-        switch (action) {
+        switch (arguments.operand(0)) {
             case "add" -> add(arguments, console);
             case "list", "ls" -> list(arguments, console);
             case "remove", "rm" -> remove(arguments, console);
@@ -88,6 +76,16 @@ final class DeviceCommand {
     /// Standard output gets only the file, so that it can be redirected.
     private static void add(Arguments arguments, Console console)
             throws IOException, UsageException {
+        arguments.requireOnly(
+                2,
+                NETWORK,
+                REACH,
+                PUBLIC_KEY,
+                ENDPOINT,
+                NO_DNS,
+                TTL,
+                Option.IF_NEEDED,
+                Option.JSON);
         String ttlText = arguments.value(TTL);
         Long ttl =
                 ttlText != null && !UserText.keyword(ttlText).equals("never")
@@ -172,12 +170,7 @@ final class DeviceCommand {
 
     private static void list(Arguments arguments, Console console)
             throws IOException, UsageException {
-        if (arguments.optionalOperand(1) != null) {
-            throw new UsageException("list takes no NAME");
-        }
-        if (arguments.has(Option.IF_NEEDED)) {
-            throw new UsageException("only add and remove take --if-needed");
-        }
+        arguments.requireOnly(1, ALL, Option.JSON);
         if (arguments.has(ALL)) {
             listAll(arguments, console);
             return;
@@ -233,6 +226,7 @@ final class DeviceCommand {
 
     private static void remove(Arguments arguments, Console console)
             throws IOException, UsageException {
+        arguments.requireOnly(2, Option.IF_NEEDED, Option.JSON);
         Outcome<DeviceStatus> removed =
                 IfNeeded.call(
                         arguments,

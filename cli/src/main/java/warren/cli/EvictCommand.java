@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import warren.control.CancellationReport;
 import warren.control.DeviceReport;
@@ -48,14 +49,13 @@ final class EvictCommand {
             return Exit.FAILED;
         }
         // The eviction deletes what this node knows about the evicted node.
-        DeviceReport devices =
-                console.ask(Routes.ALL_DEVICES).orElse(new DeviceReport(List.of(), List.of()));
+        Optional<DeviceReport> devices = console.ask(Routes.ALL_DEVICES);
         var route = arguments.has(FORCE) ? Routes.FORCE_EVICT : Routes.EVICT;
         NodeRef evicted = console.agent().call(route, new NodeRequest(wanted));
         SecretStatus status = new SecretProgress(console, json).await(seconds);
         CancellationReport cancelled = CancelledInvitations.byEviction(evicted, console);
         List<DeviceReport.Device> stranded =
-                devices.devices().stream()
+                devices.map(DeviceReport::devices).orElse(List.of()).stream()
                         .filter(it -> it.gatewayId().equals(evicted.id()))
                         .toList();
         if (json) {
@@ -77,7 +77,11 @@ final class EvictCommand {
                     "if this node really was evicted, the cluster ignores this eviction, and `warren status` here stops reporting `evicted`",
                     Remedy.of("check the result on a node that you trust", "warren peers"));
         }
-        warnOfDevices(stranded, devices.outdated().contains(evicted), evicted, console);
+        warnOfDevices(
+                stranded,
+                devices.map(it -> it.outdated().contains(evicted)).orElse(true),
+                evicted,
+                console);
         CancelledInvitations.warnAfterEviction(cancelled, console);
         SecretLockouts.warnAfterRotation(console);
         warnOfForgotten(console);
@@ -87,7 +91,7 @@ final class EvictCommand {
     /// A device sends its DNS queries and its traffic to its gateway, and never learns of an
     /// eviction.
     ///
-    /// @param unknown whether the evicted node's release does not publish its devices
+    /// @param unknown whether the evicted node's devices could not be listed
     private static void warnOfDevices(
             List<DeviceReport.Device> devices, boolean unknown, NodeRef evicted, Console console) {
         if (devices.isEmpty() && !unknown) {

@@ -3,6 +3,7 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import warren.control.ExposeRequest;
 import warren.control.ExposedRef;
 import warren.control.ExposedStatus;
@@ -38,7 +39,7 @@ final class ExposeCommand {
         return Exit.DONE;
     }
 
-    /// Always succeeds if the machine is exposed with these options.
+    /// Idempotent.
     private static void add(Arguments arguments, Console console)
             throws IOException, UsageException {
         String name = arguments.requiredOperand(1, "NAME");
@@ -75,9 +76,16 @@ final class ExposeCommand {
     }
 
     private static void print(List<ExposedStatus> machines, Console console) {
-        Table table = new Table("NAME", "ADDRESS", "NETWORK", "TARGET", "PORTS");
+        Table table = new Table("NAME", "ADDRESS", "NETWORK", "TARGET", "PORTS", "OWN RULE");
         machines.forEach(
-                it -> table.add(it.name(), it.address(), it.network(), it.target(), it.ports()));
+                it ->
+                        table.add(
+                                it.name(),
+                                it.address(),
+                                it.network(),
+                                it.target(),
+                                it.ports(),
+                                Objects.requireNonNullElse(it.allow(), "-")));
         table.print(console.out());
     }
 

@@ -28,10 +28,12 @@ public record RuleConfirmations(DiagnosticClient client, RuleProgress local) {
     /// A node with hundreds of containers needs a few seconds for a rule that protects them all.
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(6);
 
-    /// Returns the nodes that have not confirmed in time. A dead node is not asked.
+    /// Returns the nodes that have not confirmed in time. A dead node is not asked. Returns early
+    /// if
+    /// another change has replaced this one.
     public List<NodeRef> collect(NetworkEntry change) throws IOException {
         long startNanos = client.host().nanoTime();
-        var request = new Request.Confirmation(change.key(), change.version());
+        var request = new Request.Confirmation(change);
         List<Member> members = client.map().get().peers();
         List<Member> waiting = new ArrayList<>(members);
         waiting.removeIf(
@@ -53,6 +55,7 @@ public record RuleConfirmations(DiagnosticClient client, RuleProgress local) {
                 confirmed.add(own.id());
             }
         } while ((!waiting.isEmpty() || !confirmed.contains(own.id()))
+                && client.gossip().networks().table().hasReached(change)
                 && client.host().nanoTime() - startNanos < TIMEOUT_NANOS);
         return Stream.concat(Stream.of(own), members.stream().map(Member::record))
                 .filter(it -> !confirmed.contains(it.id()))
@@ -62,6 +65,6 @@ public record RuleConfirmations(DiagnosticClient client, RuleProgress local) {
     }
 
     RuleConfirmation handle(Request.Confirmation request) throws IOException {
-        return new RuleConfirmation(local.await(request.key(), request.version()));
+        return new RuleConfirmation(local.await(request.change()));
     }
 }

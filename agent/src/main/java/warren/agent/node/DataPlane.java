@@ -48,6 +48,7 @@ import warren.agent.reconcile.PeerStep;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.RecordPublisher;
 import warren.agent.reconcile.RuleProgress;
+import warren.agent.reconcile.RuleStep;
 import warren.agent.reconcile.TrustedSubnets;
 import warren.agent.reconcile.TunnelStep;
 import warren.agent.reconcile.expose.ExposeStep;
@@ -143,13 +144,14 @@ final class DataPlane implements Feature {
         gateway = new GatewayStep(core, containers);
         exposed = new ExposeStep(core, containers, backup);
         publisher = new RecordPublisher(core, trusted, containers);
-        networks = new NetworkStep(core);
+        var rules = new RuleStep(core.cluster().network(), core.filter());
+        networks = new NetworkStep(core, rules);
         reconciler = newReconciler(containerStep);
         attachments = new Attachments(core, containerStep, reconciler, access, names);
         core.socket().subscribe(reconciler::receive);
         gossip.names().onChange(reconciler::namesChanged);
         gossip.networks().onChange(this::networksChanged);
-        ruleProgress = new RuleProgress(core, reconciler, networks, grants);
+        ruleProgress = new RuleProgress(core, reconciler, rules, grants);
     }
 
     private void networksChanged() {

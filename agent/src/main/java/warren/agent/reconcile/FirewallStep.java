@@ -142,7 +142,7 @@ public final class FirewallStep {
 
     private static List<NftRuleset.Forwarder> forwarders(NetworkMap map) {
         return map.local().exposed().stream()
-                .map(it -> new NftRuleset.Forwarder(Container.hostInterface(it.key()), it.target()))
+                .map(it -> new NftRuleset.Forwarder(Container.hostInterface(it.key()), it))
                 .toList();
     }
 

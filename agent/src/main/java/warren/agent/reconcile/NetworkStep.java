@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.StateFile;
 import warren.agent.membership.feature.Check;
@@ -17,9 +15,6 @@ import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.feature.Registry;
 import warren.agent.membership.map.LocalNetworks;
 import warren.agent.membership.map.LocalState;
-import warren.agent.membership.map.NetworkMap;
-import warren.agent.membership.map.NetworkRules;
-import warren.agent.naming.names.Names;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
@@ -40,18 +35,12 @@ public final class NetworkStep implements Feature {
     private final Map<Integer, Definition> used = new TreeMap<>();
 
     private final StateFile<List<Definition>> file;
-    private final RuleChanges changes;
+    final RuleStep rules;
 
-    // The inputs of the map's rules.
-    private NetworkTable planned = NetworkTable.EMPTY;
-    private Map<Integer, Definition> plannedUse = Map.of();
-
-    private NetworkTable enforced = NetworkTable.EMPTY;
-
-    public NetworkStep(NodeCore core) {
+    public NetworkStep(NodeCore core, RuleStep rules) {
         this.core = core;
         this.overlay = core.cluster().network();
-        this.changes = new RuleChanges(core.filter());
+        this.rules = rules;
         this.file =
                 new StateFile<>(
                         core.files().directory(),
@@ -100,63 +89,19 @@ public final class NetworkStep implements Feature {
                 internal.add(network.prefix(overlay));
             }
         }
-        var next = new LocalNetworks(internal, displaced, rules(table));
+        var next = new LocalNetworks(internal, displaced, rules.plan(table, used));
         if (!next.equals(core.map().get().local().networks())) {
             core.map().update(local -> local.withNetworks(next));
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // a table is replaced when it changes
-    private NetworkRules rules(NetworkTable table) {
-        if (table == planned && used.equals(plannedUse)) {
-            return core.map().get().local().networks().rules();
-        }
-        planned = table;
-        plannedUse = Map.copyOf(used);
-        return NetworkRules.of(overlay, table.rules(), number -> nameOf(number, table));
-    }
-
-    /// Containers keep their network's rules even if another node has removed the network.
-    private @Nullable String nameOf(int number, NetworkTable table) {
-        if (number == 0) {
-            return Names.COMMON_NETWORK;
-        }
-        Definition network = used.getOrDefault(number, table.owner(number));
-        return network == null ? null : network.name();
-    }
-
-    /// Applies changed rules to open connections. Call it once the ruleset has the rules of the
-    /// last
-    /// [#publish].
-    void rulesLoaded(NetworkMap map, List<Diagnosis> found) {
-        try {
-            changes.apply(map.local());
-            enforced = planned;
-        } catch (IOException e) {
-            found.add(ReconcileStatus.failure(e));
-        }
-    }
-
-    /// Whether the kernel enforces this version of a rule, or a later version.
-    public boolean enforces(String key, long version) {
-        String network = key.substring(0, Math.max(0, key.indexOf('/')));
-        return enforced.hasReached(key, version)
-                && (network.equals(Names.COMMON_NETWORK) || enforced.get(network) != null);
-    }
-
-    /// A network is remembered while it has containers here, and also while it exists, because its
-    /// stopped containers can start again.
+    /// A network is remembered while it has containers here, or while they can return.
     private void update(NetworkTable table) {
         Set<Integer> occupied =
                 core.map().get().local().attachedAddresses().stream()
                         .map(it -> overlay.around(it).number())
                         .collect(Collectors.toSet());
-        used.values()
-                .removeIf(
-                        it ->
-                                !occupied.contains(it.subnet())
-                                        && !(table.get(it.name()) instanceof Definition now
-                                                && now.subnet() == it.subnet()));
+        used.values().removeIf(it -> !occupied.contains(it.subnet()) && !mayReturn(it, table));
         for (int subnet : occupied) {
             Definition owner = table.owner(subnet);
             if (owner != null) {
@@ -164,5 +109,15 @@ public final class NetworkStep implements Feature {
                         subnet, owner, (old, next) -> old.name().equals(next.name()) ? next : old);
             }
         }
+    }
+
+    /// Whether a network's stopped containers can start again. After its removal, that matters only
+    /// if the network has rules, which such a container must not lose.
+    private static boolean mayReturn(Definition network, NetworkTable table) {
+        if (table.get(network.name()) instanceof Definition now) {
+            return now.subnet() == network.subnet();
+        }
+        return table.owner(network.subnet()) == null
+                && table.rules().stream().anyMatch(it -> it.network().equals(network.name()));
     }
 }

@@ -124,7 +124,7 @@ public final class Pass {
             fastPath.withdrawInherited();
         }
         loadRuleset(planned, admissions, before);
-        networks.rulesLoaded(planned, found);
+        networks.rules.loaded(planned.local(), found);
         if (scope == Scope.RULESET || scope == Scope.TRUST) {
             return true;
         }

@@ -150,9 +150,7 @@ public final class Reconciler implements ReconcileLoop {
         }
     }
 
-    /// Applies a change of the networks' rules without the usual gap between passes. Called from
-    /// any
-    /// thread.
+    /// Applies changed rules of networks without the usual gap. Called from any thread.
     public void networkRulesChanged() {
         loop.offer(this::rulesChanged);
     }

@@ -6,10 +6,11 @@ import java.util.concurrent.TimeUnit;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.feature.ReconcileLoop;
 import warren.agent.naming.access.GrantExchange;
+import warren.cluster.network.NetworkEntry;
 
 /// Tells when this node enforces a change of a network's rules. Thread-safe.
 public record RuleProgress(
-        NodeCore core, ReconcileLoop reconciler, NetworkStep networks, GrantExchange grants) {
+        NodeCore core, ReconcileLoop reconciler, RuleStep rules, GrantExchange grants) {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /// Shorter than the time for which another member waits for a response.
@@ -22,25 +23,24 @@ public record RuleProgress(
         COMPLETE
     }
 
-    /// Waits briefly, and returns whether this version of the rule, or a later version, is in force
-    /// and on disk.
-    public boolean await(String key, long version) throws IOException {
+    /// Waits briefly, and returns whether a change is in force and on disk.
+    public boolean await(NetworkEntry change) throws IOException {
         long startNanos = core.host().nanoTime();
-        Stage stage = stage(key, version);
+        Stage stage = stage(change);
         while (stage != Stage.COMPLETE && core.host().nanoTime() - startNanos < TIMEOUT_NANOS) {
             core.host().sleep(POLL_NANOS);
-            stage = stage(key, version);
+            stage = stage(change);
         }
         return stage != Stage.MISSING;
     }
 
-    private Stage stage(String key, long version) throws IOException {
-        if (!core.gossip().networks().saved().hasReached(key, version)) {
+    private Stage stage(NetworkEntry change) throws IOException {
+        if (!core.gossip().networks().saved().hasReached(change)) {
             return Stage.MISSING;
         }
         return reconciler.call(
                 () -> {
-                    if (!networks.enforces(key, version)) {
+                    if (!rules.enforces(change)) {
                         return Stage.MISSING;
                     }
                     return grants.isComplete() ? Stage.COMPLETE : Stage.ENFORCED;

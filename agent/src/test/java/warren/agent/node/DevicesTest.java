@@ -781,7 +781,7 @@ class DevicesTest {
         agents.pass(Duration.ofSeconds(30));
 
         assertRefusedWithoutChange(
-                "the most it can have", () -> api().call(Routes.ADD_DEVICE, named("more")));
+                "can have at most", () -> api().call(Routes.ADD_DEVICE, named("more")));
         assertEquals(Devices.MAX, tunnel().state().peers().size());
         assertTrue(db.resolve(last.device().name()).contains(last.device().address()));
         assertEquals("[]", problems());
@@ -819,6 +819,15 @@ class DevicesTest {
                 gateway.resolve(guest, "git.back.warren.internal")
                         .contains(git.address().toString()));
         String unknown = gateway.resolve(guest, "nothing.warren.internal");
+        for (IpAddress address : List.of(wiki.address(), db.container())) {
+            String reverse =
+                    String.join(".", List.of(address.toString().split("[.]")).reversed())
+                            + ".in-addr.arpa";
+            assertEquals(
+                    address.equals(db.container()),
+                    gateway.resolve(guest, reverse).equals(unknown),
+                    reverse);
+        }
         for (String name :
                 List.of(
                         "other",

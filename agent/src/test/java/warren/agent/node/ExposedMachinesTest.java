@@ -94,6 +94,15 @@ final class ExposedMachinesTest {
     }
 
     @Test
+    void statusReportsALaterContainerWithTheMachinesName() throws IOException {
+        add("nas", "192.168.9.20", "445");
+        MemoryContainer.start(a, "nas", null, null);
+        pass(15);
+
+        assertContains("the exposed machine nas shares its name", b.status().problems());
+    }
+
+    @Test
     void aRemovedMachineLeavesNothing() throws IOException {
         MemoryContainer nas = nas();
         pass(5);

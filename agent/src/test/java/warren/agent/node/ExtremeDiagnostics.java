@@ -84,7 +84,10 @@ final class ExtremeDiagnostics {
 
     /// Sends one request that the victim must answer, and one with arbitrary arguments.
     void ask(Ask ask) {
-        String target = victim.container() + (ask == Ask.ACCESS ? " :65535/udp" : "");
+        String target =
+                ask == Ask.CONFIRMATION
+                        ? "warren/db"
+                        : victim.container() + (ask == Ask.ACCESS ? " :65535/udp" : "");
         String node =
                 switch (ask) {
                     case WHY -> "";

@@ -190,7 +190,7 @@ final class NamedNetworksTest {
         attachToSubnet();
         for (Agents.Agent each : agents.all()) {
             assertRefused(
-                    "containers or devices on b",
+                    "containers, devices or exposed machines on b",
                     () ->
                             on(each).call(
                                             Routes.REMOVE_NETWORK,
@@ -222,7 +222,7 @@ final class NamedNetworksTest {
                 "all isolated subnets",
                 () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("last", null, false)));
         assertRefused(
-                "containers or devices on b",
+                "containers, devices or exposed machines on b",
                 () -> on(a).call(Routes.CREATE_NETWORK, new NetworkRequest("last", SUBNET, false)));
     }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -30,6 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.base.store.SavedNode;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.network.NetworkTable;
@@ -327,5 +332,86 @@ final class NetworkRulesTest {
 
         assertRefused("the most it can have", () -> set("db", "web"));
         assertEquals("web", set("n1", "web").rule().allow());
+    }
+
+    @Test
+    void aChangeThatLosesToAMissedChangeIsReported() throws IOException {
+        set("db", "web");
+        b.host().setClock(30);
+        agents.divide();
+        b.components().gossip.networks().setRule("warren", "db", "*");
+        pass(2);
+        agents.unite();
+
+        assertRefused("its change has won", () -> set("db", "none"));
+        assertEquals(List.of(), set("db", "none").unconfirmed());
+        assertEquals(List.of(), clientsOf(db));
+    }
+
+    @Test
+    void aRepeatedRemovalStillNamesTheNodeThatHasTheRule() throws IOException {
+        set("db", "*");
+        agents.divide();
+        for (boolean changed : List.of(true, false)) {
+            var removal =
+                    a.daemon()
+                            .call(
+                                    Routes.REMOVE_ACCESS_IF_NEEDED,
+                                    new AccessRequest("db", null, null));
+            assertEquals(
+                    List.of(changed, 1),
+                    List.of(removal.changed(), removal.get().unconfirmed().size()));
+        }
+    }
+
+    @Test
+    void aNodeThatCannotSaveTheRuleEnforcesItButDoesNotConfirm() throws IOException {
+        Files.createDirectories(b.file("network-rules").resolve("obstacle"));
+
+        assertEquals(1, set("db", "web").unconfirmed().size());
+        assertEquals(List.of("web"), clientsOf(db));
+    }
+
+    @Test
+    void aContainerOnARemovedNetworkKeepsItsRuleWhenItRestarts() throws IOException {
+        IpAddress address = IpAddress.parse("10.100.200.2");
+        a.daemon()
+                .call(Routes.CREATE_NETWORK, new NetworkRequest("back", "10.100.200.0/24", false));
+        a.daemon().call(Routes.SET_ACCESS, new AccessRequest("*", "none", "back"));
+        MemoryContainer vault = MemoryContainer.start(b, "vault", address, null);
+        a.components().gossip.networks().remove("back");
+        pass(5);
+        vault.stop();
+        pass(5);
+
+        assertTrue(MemoryContainer.start(b, "vault", address, null).isProtected());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "store, true",
+        "store.shop, true",
+        "store.warren, true",
+        "shop-store-1, true",
+        "store.blog, false"
+    })
+    void aRuleNamesAComposeServiceAsAnEntryDoes(String name, boolean applies) throws IOException {
+        MemoryContainer store = MemoryContainer.startUnnamed(b, "store", null, null);
+        store.announce();
+        var names =
+                new ContainerNames(
+                        "shop-store-1",
+                        List.of("store"),
+                        "warren",
+                        Availability.READY,
+                        Map.of(),
+                        Set.of(),
+                        new ComposeProject("shop", "store"),
+                        DataSet.NONE);
+        b.components().dataPlane.attachments.setNames(Map.of(store.key(), names));
+        pass(2);
+
+        assertEquals(applies ? 1 : 0, set(name, "none").rule().matches());
+        assertEquals(applies, store.isProtected());
     }
 }

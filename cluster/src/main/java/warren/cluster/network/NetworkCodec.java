@@ -90,13 +90,11 @@ public final class NetworkCodec {
         return NetworkEntry.isName(name) || Rule.isKey(name) ? new Tombstone(name, version) : null;
     }
 
-    private static @Nullable Rule rule(long version, WireReader in) {
+    private static @Nullable NetworkEntry rule(long version, WireReader in) {
         String[] parts = new String(in.take(in.remaining()), US_ASCII).split(" ", 2);
-        if (parts.length < 2 || !Rule.isValid(parts[0], parts[1])) {
-            return null;
-        }
-        String[] key = parts[0].split("/", 2);
-        return new Rule(key[0], key[1], version, parts[1]);
+        return parts.length == 2 && Rule.isValid(parts[0], parts[1])
+                ? Rule.change(parts[0], version, parts[1])
+                : null;
     }
 
     public static byte[] toFile(List<? extends NetworkEntry> entries) {

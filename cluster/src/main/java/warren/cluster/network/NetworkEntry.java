@@ -3,6 +3,7 @@ package warren.cluster.network;
 
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
@@ -64,6 +65,24 @@ public sealed interface NetworkEntry {
 
         public static String key(String network, String name) {
             return network + "/" + name;
+        }
+
+        /// A rule, or its tombstone if `allow` is null.
+        ///
+        /// @throws IllegalArgumentException if the key or the rule is malformed
+        public static NetworkEntry change(String key, long version, @Nullable String allow) {
+            if (!isKey(key)) {
+                throw new IllegalArgumentException("invalid key of a rule");
+            }
+            String[] parts = key.split("/", 2);
+            return allow == null
+                    ? new Tombstone(key, version)
+                    : new Rule(parts[0], parts[1], version, allow);
+        }
+
+        /// Null unless the entry is a rule.
+        public static @Nullable String allowOf(NetworkEntry entry) {
+            return entry instanceof Rule rule ? rule.allow : null;
         }
 
         static boolean isKey(String key) {

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -75,10 +76,12 @@ public final class NetworkTable {
         return rules;
     }
 
-    /// Whether the table has this version of an entry, or a later version.
-    public boolean hasReached(String key, long version) {
-        NetworkEntry held = get(key);
-        return held != null && held.version() >= version;
+    /// Whether the table has this change of a rule, or a later change with the same effect.
+    public boolean hasReached(NetworkEntry change) {
+        NetworkEntry held = get(change.key());
+        return held != null
+                && held.version() >= change.version()
+                && Objects.equals(Rule.allowOf(held), Rule.allowOf(change));
     }
 
     /// The oldest network defined on a subnet; null if there is none.

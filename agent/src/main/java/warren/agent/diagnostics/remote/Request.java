@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Ports;
+import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.NodeId;
 import warren.control.CancelledInvitation;
 import warren.control.CheckResponse;
@@ -153,11 +154,17 @@ public sealed interface Request<R> {
         }
     }
 
-    /// Asks whether the receiver enforces a version of a network's rule, or of the rule's removal.
-    record Confirmation(String key, long version) implements Request<RuleConfirmation> {
+    /// Asks whether the receiver enforces a network's rule, or the removal of a rule.
+    record Confirmation(NetworkEntry change) implements Request<RuleConfirmation> {
         @Override
         public Encoded<RuleConfirmation> encode() {
-            return encoded(Ask.CONFIRMATION, version, key, RuleConfirmation.class);
+            var question =
+                    new MemberQuestion(
+                            Ask.CONFIRMATION,
+                            String.valueOf(change.version()),
+                            change.key(),
+                            NetworkEntry.Rule.allowOf(change));
+            return new Encoded<>(question, json -> Message.read(RuleConfirmation.class, json));
         }
     }
 
@@ -188,7 +195,10 @@ public sealed interface Request<R> {
                 case RULES -> new Rules(List.of(target.split(",", -1)));
                 case PLACEMENT -> new Locate(target);
                 case INVITATIONS -> new Invitations(NodeId.parse(node));
-                case CONFIRMATION -> new Confirmation(target, Long.parseLong(node));
+                case CONFIRMATION ->
+                        new Confirmation(
+                                NetworkEntry.Rule.change(
+                                        target, Long.parseLong(node), question.by()));
             };
         } catch (IllegalArgumentException _) {
             throw new MalformedJsonException("invalid address, node ID or port");

@@ -120,7 +120,10 @@ public final class NamedNetworks implements Feature {
         // After a conflict, the containers on the subnet may belong to the other network.
         if (!users.isEmpty() && usage.table().conflict(network) == null) {
             throw RefusedException.of(
-                    "network " + name + " has containers or devices on " + String.join(", ", users),
+                    "network "
+                            + name
+                            + " has containers, devices or exposed machines on "
+                            + String.join(", ", users),
                     "stop, disconnect or remove them; if a node is gone for good, run `warren forget NODE`");
         }
         replica.remove(name);

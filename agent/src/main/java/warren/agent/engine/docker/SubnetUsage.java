@@ -109,7 +109,9 @@ record SubnetUsage(
             }
         }
         List<String> nodes = nodesWithContainers(subnet);
-        return nodes.isEmpty() ? null : "containers or devices on " + String.join(", ", nodes);
+        return nodes.isEmpty()
+                ? null
+                : "containers, devices or exposed machines on " + String.join(", ", nodes);
     }
 
     /// Whether any node claims addresses in the subnet. Claims outlast containers, so claims also

@@ -61,6 +61,14 @@ public record Ports(List<Protocol> protocols, int first, int last) {
                 Math.min(last, other.last));
     }
 
+    /// The traffic that both lists cover.
+    public static List<Ports> common(List<Ports> some, List<Ports> others) {
+        return some.stream()
+                .flatMap(it -> others.stream().filter(it::overlaps).map(it::intersection))
+                .distinct()
+                .toList();
+    }
+
     /// As [#parse] reads it.
     @Override
     public String toString() {

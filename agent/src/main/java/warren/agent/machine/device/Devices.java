@@ -123,9 +123,9 @@ public final class Devices {
         }
     }
 
-    /// A device on each of its networks; empty if there is no such device. Ignores case. Fails if
-    /// the
-    /// file is damaged, because it may list the device.
+    /// A device on each of its networks; empty if there is no such device. Ignores case.
+    ///
+    /// @throws IOException if the file is damaged, because it may list the device
     public List<Device> find(String name) throws IOException {
         load();
         return List.copyOf(byName.getOrDefault(name, List.of()));
@@ -156,7 +156,7 @@ public final class Devices {
         }
         if (all.size() + networks > MAX) {
             throw RefusedException.of(
-                    "this node has " + MAX + " devices, the most it can have",
+                    "a node can have at most " + MAX + " devices, counted once for each network",
                     "remove one, or add this one on another node");
         }
     }
@@ -184,7 +184,7 @@ public final class Devices {
         if (device == null) {
             throw RefusedException.of(
                     "this node has no device with that name",
-                    "run `warren device list` on the device's gateway");
+                    "run the command on the device's gateway, which `warren device list --all` shows");
         }
         LOG.log(Level.INFO, "device removed name={0}", device.name());
         forget(device);

@@ -7,9 +7,8 @@ import warren.agent.machine.kernel.NodeNetwork;
 import warren.control.text.NameHash;
 import warren.net.IpAddress;
 
-/// The access rules of containers and devices, with addresses in place of names. Each IPv4 address
-/// also stands
-/// for its IPv6 address. Immutable.
+/// The rules of containers and devices, with addresses in place of names. Each IPv4 address also
+/// stands for its IPv6 address. Immutable.
 ///
 /// @param local the admitted addresses that are on this node, so that no other node may use them
 /// @param quarantined this node's addresses that may not send to other nodes

@@ -37,10 +37,9 @@ final class DeviceRules {
         script.add(chain, "$drop");
     }
 
-    /// Gives a device's packets its address on the destination's network, and undoes that for the
+    /// Gives a device's packets its address on the destination's network, and undoes that for
     /// packets to the device. This happens outside conntrack, so that all other rules see an
-    /// ordinary
-    /// member of that network.
+    /// ordinary member of that network.
     private static void addTranslation(NftScript script, NftRuleset.Devices devices) {
         List<NftRuleset.DeviceFilter> further =
                 devices.all().stream().filter(it -> !it.address().equals(it.ownAddress())).toList();

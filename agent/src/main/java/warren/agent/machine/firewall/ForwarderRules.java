@@ -68,6 +68,10 @@ public final class ForwarderRules {
                 "wr_exposed",
                 "type ifname . ipv4_addr",
                 all.stream().map(it -> NftScript.quote(it.link()) + " . " + it.target()));
+        script.set(
+                "wr_forwarders",
+                "typeof iifname",
+                all.stream().map(it -> NftScript.quote(it.link())));
         script.add(Hook.EARLY_INPUT, "iifname . ip daddr @wr_exposed accept");
         for (NftRuleset.Forwarder each : all) {
             if (ExposedMachine.isLoopback(each.target())) {
@@ -78,16 +82,45 @@ public final class ForwarderRules {
             }
         }
         if (internal) {
-            script.set(
-                    "wr_forwarders",
-                    "typeof iifname",
-                    all.stream().map(it -> NftScript.quote(it.link())));
+
             script.add(
                     IsolationRules.CHAIN,
                     """
                     iifname . ip daddr @wr_exposed return
                     oifname @wr_forwarders iifname != @wr_inside ct direction reply return
                     """);
+        }
+    }
+
+    /// A UDP server on this host that listens on all addresses replies from the source address of
+    /// the route to the namespace. Conntrack only recognises a reply from the target's address, so
+    /// these rules restore that address.
+    ///
+    /// `fib` can only look up an address in the packet. To learn whether the target is this host,
+    /// the rules therefore make the target the destination for a moment.
+    static void addUdpReplies(NftScript script, List<NftRuleset.Forwarder> all) {
+        if (all.isEmpty()) {
+            return;
+        }
+        String chain = "wr_exposed_replies";
+        script.add(Hook.EARLY_OUTPUT, "oifname @wr_forwarders ip protocol udp jump " + chain);
+        for (NftRuleset.Forwarder each : all) {
+            String link = "oifname " + NftScript.quote(each.link());
+            for (Ports ports : each.machine().ports()) {
+                if (ports.protocols().contains(Ports.Protocol.UDP)) {
+                    script.add(
+                            chain,
+                            "%1$s udp sport %2$s ip daddr set %3$s fib daddr type local ip saddr set %3$s"
+                                    .formatted(
+                                            link,
+                                            PermitRules.range(ports.first(), ports.last()),
+                                            each.target()));
+                }
+            }
+            script.add(
+                    chain,
+                    "%s ip daddr %s ip daddr set %s"
+                            .formatted(link, each.target(), each.machine().address()));
         }
     }
 }

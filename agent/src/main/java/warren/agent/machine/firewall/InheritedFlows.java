@@ -28,9 +28,8 @@ final class InheritedFlows {
 
     private final Conntrack conntrack;
 
-    /// The addresses in the last ruleset, by [AccessFilters.Target#id]; null before the first,
-    /// whose
-    /// containers already run.
+    /// The addresses in the last ruleset, by [AccessFilters.Target#id]. Null before the first
+    /// ruleset, whose containers already run.
     private @Nullable Map<String, List<IpAddress>> known;
 
     InheritedFlows() {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.kernel.DockerBridge;
 import warren.agent.machine.kernel.Forwarding;
 import warren.agent.machine.kernel.NodeNetwork;
@@ -136,8 +137,12 @@ public record NftRuleset(
             @Nullable Instant expires,
             IpAddress ownAddress) {}
 
-    /// The link of a namespace that forwards to an exposed machine, and that machine's address.
-    public record Forwarder(String link, IpAddress target) {}
+    /// @param link of the namespace that forwards to the machine
+    public record Forwarder(String link, ExposedMachine machine) {
+        IpAddress target() {
+            return machine.target();
+        }
+    }
 
     /// @param tunnel the UDP port of the tunnel's device
     /// @param probes the UDP port of the agent's socket for probes
@@ -197,6 +202,9 @@ public record NftRuleset(
         }
         if (nat) {
             ForwarderRules.add(script, forwarders, !isolation.internal.isEmpty());
+            if (probed && fib) {
+                ForwarderRules.addUdpReplies(script, forwarders);
+            }
         }
         IsolationRules.addForwarding(script, isolation, !containers.isEmpty());
         TransitRules.add(script, borrowed);
@@ -310,7 +318,7 @@ public record NftRuleset(
         all.add("vxlan " + senders.sorted().toList());
         containers.forEach(it -> all.add("container " + it.link + " " + it.addresses));
         devices.all.forEach(it -> all.add("device " + it.address + " " + it.expires));
-        forwarders.forEach(it -> all.add("exposed " + it.link + " " + it.target));
+        forwarders.forEach(it -> all.add("exposed " + it.link + " " + it.target()));
         if (!access.equals(AccessFilters.NONE)) {
             all.add("access " + access.digest());
         }

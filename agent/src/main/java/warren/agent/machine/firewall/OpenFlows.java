@@ -18,7 +18,8 @@ import warren.net.IpPrefix;
 /// Tells the host's conntrack who has opened each connection of a running container whose rule has
 /// changed. The fast path has hidden those connections, so conntrack would take the next sender for
 /// the client: a refused client could keep a stream, and the container's own connections could
-/// stall. The container's own conntrack table has seen every packet, and so knows the direction.
+/// stall. The container's own conntrack table knows the direction, because [ContainerDnsRules]
+/// makes that table track every packet.
 ///
 /// @param overlay the IPv4 and the IPv6 prefix of the containers' addresses
 record OpenFlows(List<IpPrefix> overlay) {

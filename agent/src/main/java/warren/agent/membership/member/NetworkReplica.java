@@ -140,7 +140,7 @@ public final class NetworkReplica {
     }
 
     /// Saves a rule or its removal, then spreads it. Writes a new version even if nothing changes,
-    /// so that the command also wins over earlier changes that this node has not received.
+    /// so that the command wins over the changes with an earlier time that this node has missed.
     ///
     /// @param allow null removes the rule
     public NetworkEntry setRule(String network, String name, @Nullable String allow)
@@ -148,10 +148,7 @@ public final class NetworkReplica {
         String key = Rule.key(network, name);
         return loop.call(
                 () -> {
-                    NetworkEntry entry =
-                            allow == null
-                                    ? new Tombstone(key, version(key))
-                                    : new Rule(network, name, version(key), allow);
+                    NetworkEntry entry = Rule.change(key, version(key), allow);
                     write(entry);
                     return entry;
                 },
@@ -250,8 +247,9 @@ public final class NetworkReplica {
         Reservation correction = correctionOf(next);
         List<NetworkEntry> all =
                 (correction == null ? next : next.merge(List.of(correction))).entries();
-        files.saveNetworks(all.stream().filter(it -> !it.concernsRule()).toList());
+        // The rules come first, so that a crash leaves no network without its rules.
         rulesFile.save(all.stream().filter(NetworkEntry::concernsRule).toList());
+        files.saveNetworks(all.stream().filter(it -> !it.concernsRule()).toList());
     }
 
     private long version(String key) {

@@ -20,7 +20,7 @@ import warren.control.RefusedException;
 import warren.control.text.NameList;
 import warren.control.text.RuleText;
 
-/// Interprets the option `--network` of the commands that grant access. Thread-safe.
+/// Checks what the commands that grant access say about networks and their names. Thread-safe.
 public record NetworkChoice(NodeCore core, Names names) {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -133,8 +133,9 @@ public record NetworkChoice(NodeCore core, Names names) {
             return null;
         }
         List<String> others = otherNetworksWith(name, networks);
-        return "nothing on network %s is named %s yet%s"
+        return "nothing on %s %s is named %s yet%s"
                 .formatted(
+                        networks.size() == 1 ? "network" : "networks",
                         NameList.all(networks.stream().map(names::title).toList()),
                         name,
                         others.isEmpty()

@@ -4,9 +4,12 @@ package warren.agent.naming.names;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.machine.container.Container;
@@ -41,6 +44,9 @@ final class ContainerList {
     private final NameTable table;
     private final Map<ContainerNetwork, String> networkNames = new HashMap<>();
 
+    /// Those of the nodes that [#of] has visited.
+    private final Set<IpAddress> devices = new HashSet<>();
+
     ContainerList(NetworkMap map, NetworkTable networks, NameTable table) {
         this.table = table;
         this.map = map;
@@ -73,6 +79,7 @@ final class ContainerList {
                                             .toList())));
         }
 
+        devices.addAll(local.devices().keySet());
         for (Device device : local.devices().values()) { // as other nodes list them
             all.add(
                     entry(
@@ -84,11 +91,12 @@ final class ContainerList {
                             false,
                             new PublishedContainer(
                                     device.address(),
-                                    List.of(
-                                            NamedAddress.ofTitle(device.name()),
-                                            NameEncoding.DEVICE))));
+                                    List.of(NamedAddress.ofTitle(device.name())))));
         }
         for (Member peer : map.peers()) {
+            DeviceMarker.decode(published.getOrDefault(peer.id(), List.of())).stream()
+                    .filter(it -> peer.id().equals(map.owner(it)))
+                    .forEach(devices::add);
             for (var each :
                     PublishedContainer.decode(published.getOrDefault(peer.id(), List.of()))
                             .values()) {
@@ -111,16 +119,18 @@ final class ContainerList {
             List<NamedAddress> names = published.getOrDefault(peer.id(), List.of());
             if (!peer.record().supports(Capability.NETWORK_RULES)) {
                 outdated.add(new NodeRef(peer.record().name(), peer.id().toString()));
-            } else if (names.stream().anyMatch(it -> it.name().equals(NameEncoding.DEVICE))) {
-                PublishedContainer.decode(names).values().stream()
-                        .filter(it -> it.kind() == ClusterContainer.Kind.DEVICE)
-                        .forEach(
-                                it ->
-                                        all.add(
-                                                device(
-                                                        Objects.requireNonNullElse(it.title(), ""),
-                                                        peer.record(),
-                                                        it.address())));
+            }
+            Set<IpAddress> marked = DeviceMarker.decode(names);
+            var named =
+                    PublishedContainer.decode(
+                            names.stream().filter(it -> marked.contains(it.address())).toList());
+            for (IpAddress address :
+                    marked) { // the address stands in for a name that gossip has omitted
+                String name =
+                        Optional.ofNullable(named.get(address))
+                                .map(PublishedContainer::title)
+                                .orElse(address.toString());
+                all.add(device(name, peer.record(), address));
             }
         }
         all.sort(
@@ -192,6 +202,15 @@ final class ContainerList {
                                 names.getOrDefault(true, List.of()).stream())
                         .sorted()
                         .toList(),
-                published.kind());
+                kind(published));
+    }
+
+    private ClusterContainer.Kind kind(PublishedContainer published) {
+        if (devices.contains(published.address())) {
+            return ClusterContainer.Kind.DEVICE;
+        }
+        return published.isExposed()
+                ? ClusterContainer.Kind.EXPOSED
+                : ClusterContainer.Kind.CONTAINER;
     }
 }

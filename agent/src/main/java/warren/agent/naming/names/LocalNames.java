@@ -100,12 +100,12 @@ record LocalNames(
             names.addFirst(self);
         }
         // Last, so that they are left out before containers if gossip cannot carry all names.
+        names.addAll(DeviceMarker.encode(admitted.stream().map(Device::address).toList()));
         for (Device device : admitted) {
             if (rules.protection(device).hasRules()) {
                 names.add(new NamedAddress(NameEncoding.PROTECTED, device.address()));
             }
             names.add(new NamedAddress(NamedAddress.ofTitle(device.name()), device.address()));
-            names.add(new NamedAddress(NameEncoding.DEVICE, device.address()));
         }
         Set<NamedAddress> ofStopped = new LinkedHashSet<>(unaddressed(nextMarkers.others()));
         names.addAll(ofStopped);

@@ -49,9 +49,6 @@ final class NameEncoding {
 
     /// The container has an access rule.
     static final String PROTECTED = "rule" + RESERVED;
-    /// The address belongs to a device.
-    static final String DEVICE = "dev" + RESERVED;
-
     /// The address leads to an exposed machine.
     static final String EXPOSED = "lan" + RESERVED;
 
@@ -126,7 +123,7 @@ final class NameEncoding {
         if (isShortId(name.name())) {
             return 3;
         }
-        if (isOfStopped || name.name().equals(DEVICE)) {
+        if (isOfStopped) {
             return 2;
         }
         return ShareMarker.isMarker(name.name()) ? 1 : 0;

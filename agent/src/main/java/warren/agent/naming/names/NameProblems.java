@@ -25,6 +25,16 @@ final class NameProblems {
                 .fix("remove the device, and add it under another name");
     }
 
+    static Diagnosis sharedWithMachine(String machine) {
+        return ProblemCode.DUPLICATE_NAME
+                .of(
+                        "the exposed machine "
+                                + machine
+                                + " shares its name with a container or device")
+                .because("DNS returns both addresses")
+                .fix("rename the container, or expose the machine under another name");
+    }
+
     static Diagnosis tooMany(long omitted) {
         return ProblemCode.RECORD_FULL
                 .of("this node has more names than gossip can carry")

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.Settings;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.dns.DnsHandler;
@@ -352,16 +353,26 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return cause == null ? null : NameProblems.devicesUnserved(cause);
     }
 
+    /// Whether a name leads to several addresses on the network of `address`.
+    private boolean isShared(String title, IpAddress address) {
+        ContainerNetwork network = map.get().cluster().network().around(address);
+        return directory.table().find(NamedAddress.ofTitle(title), network::equals, false).size()
+                > 1;
+    }
+
     /// What keeps containers and devices from resolving names, one sentence each.
     public List<Diagnosis> problems() {
         List<Diagnosis> all = new ArrayList<>();
         Stream.ofNullable(deviceProblem()).forEach(all::add);
         listeners.problems().forEach(cause -> all.add(DnsCheck.notListening(cause)));
         for (Device device : publisher.local().devices().values()) {
-            ContainerNetwork network = map.get().cluster().network().around(device.address());
-            String name = NamedAddress.ofTitle(device.name());
-            if (directory.table().find(name, network::equals, false).size() > 1) {
+            if (isShared(device.name(), device.address())) {
                 all.add(NameProblems.sharedWithDevice(device.name()));
+            }
+        }
+        for (ExposedMachine machine : map.get().local().exposed()) {
+            if (isShared(machine.name(), machine.address())) {
+                all.add(NameProblems.sharedWithMachine(machine.name()));
             }
         }
         long unnamed = publisher.local().missedNames(gossip.names().omitted());

@@ -18,7 +18,6 @@ import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.container.Share;
 import warren.agent.naming.holder.NameClaim;
 import warren.cluster.node.NamedAddress;
-import warren.control.ClusterContainer;
 import warren.net.IpAddress;
 
 /// What a node publishes for one address, decoded from the names that [NameEncoding] gives it. The
@@ -76,13 +75,8 @@ public record PublishedContainer(IpAddress address, List<String> names) {
         return names.size() == 1 && names.getFirst().equals(NamedAddress.ofTitle(nodeName));
     }
 
-    ClusterContainer.Kind kind() {
-        if (names.contains(NameEncoding.DEVICE)) {
-            return ClusterContainer.Kind.DEVICE;
-        }
-        return names.contains(NameEncoding.EXPOSED)
-                ? ClusterContainer.Kind.EXPOSED
-                : ClusterContainer.Kind.CONTAINER;
+    boolean isExposed() {
+        return names.contains(NameEncoding.EXPOSED);
     }
 
     /// Whether the container is attached, and its names will follow.

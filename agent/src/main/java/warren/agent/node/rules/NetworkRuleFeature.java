@@ -127,18 +127,22 @@ public record NetworkRuleFeature(
         String given = request.network();
         // The rules of a removed network can be removed too.
         String title =
-                given != null && table.get(Rule.key(given, name)) instanceof Rule
+                given != null && table.get(Rule.key(given, name)) != null
                         ? given
                         : choice.names().title(choice.parse(given));
-        if (!(table.get(Rule.key(title, name)) instanceof Rule)) {
-            if (strict) {
-                throw RuleRequests.missing(name, title, table).refusal();
-            }
+        NetworkEntry before = table.get(Rule.key(title, name));
+        boolean exists = before instanceof Rule;
+        if (strict && !exists) {
+            throw RuleRequests.missing(name, title, table).refusal();
+        }
+        if (before == null) {
             return Outcome.unchanged(null);
         }
-        List<NodeRef> unconfirmed = write(title, name, null);
-        return Outcome.changed(
-                new AccessChange(describe(title, name, null), unconfirmed, List.of()));
+        // A node may still not have confirmed an earlier removal.
+        List<NodeRef> unconfirmed =
+                exists ? write(title, name, null) : confirmations.collect(before);
+        return new Outcome<>(
+                new AccessChange(describe(title, name, null), unconfirmed, List.of()), exists);
     }
 
     private NetworkTable currentTable() throws IOException {
@@ -152,10 +156,9 @@ public record NetworkRuleFeature(
             throws IOException {
         NetworkEntry written = replica().setRule(network, name, allow);
         List<NodeRef> unconfirmed = confirmations.collect(written);
-        NetworkEntry now = replica().table().get(written.key());
-        if (!Objects.equals(now instanceof Rule it ? it.allow() : null, allow)) {
+        if (!replica().table().hasReached(written)) {
             throw RefusedException.of(
-                    "another command has changed this rule at the same time, and its change has won",
+                    "another node has changed this rule too, and its change has won",
                     "see `warren access list`, and repeat the command if necessary");
         }
         return unconfirmed;

@@ -91,6 +91,10 @@ public record ExposeFeature(
                                     .formatted(name, existing.network()))
                     .refusal();
         }
+        Diagnosis failure = step.failure(name);
+        if (failure != null) {
+            throw failure.refusal();
+        }
         ExposedMachine machine = existing == null ? create(name, network, wanted) : existing;
         return new Outcome<>(status(machine, warnings(machine, network)), existing == null);
     }

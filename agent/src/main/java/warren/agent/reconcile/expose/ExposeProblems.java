@@ -23,6 +23,7 @@ public final class ExposeProblems {
         return ProblemCode.EXPOSE_FAILED
                 .of("cannot clean up after a machine that is no longer exposed")
                 .because(String.valueOf(failure.getMessage()))
+                .because("the machine may return when the agent restarts")
                 .fix(ProblemCode.CHECK_LOG);
     }
 

@@ -41,7 +41,8 @@ public final class ExposeStep {
     /// Sorted by name.
     private List<ExposedMachine> machines;
 
-    /// Whether addresses, links or namespaces may be left of machines that are no longer exposed.
+    /// Whether links, namespaces, entries or addresses may be left of machines that are no longer
+    /// exposed.
     private boolean needsCleanup = true;
 
     private boolean awaitsMtu;
@@ -64,10 +65,12 @@ public final class ExposeStep {
 
     /// Saves a machine whose address is allocated. The next full pass attaches it.
     void add(ExposedMachine machine) throws IOException {
-        save(
+        List<ExposedMachine> next =
                 Stream.concat(machines.stream(), Stream.of(machine))
                         .sorted(Comparator.comparing(ExposedMachine::name))
-                        .toList());
+                        .toList();
+        file.save(next);
+        publish(next);
         LOG.log(
                 Level.INFO,
                 "machine exposed name={0} target={1} ports={2}",
@@ -76,20 +79,20 @@ public final class ExposeStep {
                 machine.portsText());
     }
 
-    /// Does nothing but free the address if there is no such machine.
+    /// Disconnects a machine first, so that a full disk cannot keep it reachable. If there is no
+    /// such machine, only frees its address.
     void remove(String name) throws IOException {
-        save(machines.stream().filter(it -> !it.name().equals(name)).toList());
+        publish(machines.stream().filter(it -> !it.name().equals(name)).toList());
         cleanUp();
         LOG.log(Level.INFO, "machine no longer exposed name={0}", name);
     }
 
     public void removeAll() throws IOException {
-        save(List.of());
+        publish(List.of());
         cleanUp();
     }
 
-    private void save(List<ExposedMachine> next) throws IOException {
-        file.save(next);
+    private void publish(List<ExposedMachine> next) {
         machines = next;
         map.update(local -> local.withExposed(next));
     }
@@ -127,6 +130,7 @@ public final class ExposeStep {
             }
         }
         forwarders.retain(machines.stream().map(ExposedMachine::name).collect(Collectors.toSet()));
+        file.save(machines);
         containers.matchHeld(ExposedMachine::isKey, addresses);
         needsCleanup = false;
     }

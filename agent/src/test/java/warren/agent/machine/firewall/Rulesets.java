@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.kernel.Forwarding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -126,8 +127,20 @@ public final class Rulesets {
 
     private static List<NftRuleset.Forwarder> forwarders() {
         return List.of(
-                new NftRuleset.Forwarder("wr01", IpAddress.parse("192.168.1.20")),
-                new NftRuleset.Forwarder("wr03", IpAddress.parse("127.0.0.1")));
+                forwarder("wr01", "192.168.1.20", "10.100.4.20"),
+                forwarder("wr03", "127.0.0.1", "10.100.4.21"));
+    }
+
+    private static NftRuleset.Forwarder forwarder(String link, String target, String address) {
+        return new NftRuleset.Forwarder(
+                link,
+                new ExposedMachine(
+                        link,
+                        IpAddress.parse(target),
+                        ExposedMachine.parsePorts("445/tcp,8000-8010,53/udp"),
+                        IpAddress.parse(address),
+                        "warren",
+                        null));
     }
 
     private static NftRuleset.Devices devices() {

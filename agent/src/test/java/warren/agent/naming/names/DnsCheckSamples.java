@@ -13,6 +13,7 @@ public final class DnsCheckSamples {
         return List.of(
                 NameProblems.devicesUnserved("cannot listen on port 53"),
                 NameProblems.sharedWithDevice("laptop"),
+                NameProblems.sharedWithMachine("nas"),
                 NameProblems.tooMany(12),
                 NameProblems.tooManyInCluster(List.of("host-b")),
                 DnsCheck.notListening("cannot set up DNS in container web: Address already in use"),

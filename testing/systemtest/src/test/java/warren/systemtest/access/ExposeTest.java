@@ -141,6 +141,16 @@ final class ExposeTest {
                 address("office") + ":22",
                 address("shop") + ":22");
         assertFalse(PortProbe.responds(netns("job"), address("shop"), "445/tcp"));
+        // The node's own datagram from an exposed port is a request, and not a reply.
+        assertContains(
+                "office",
+                a.machine()
+                        .run(
+                                "perl",
+                                "-MIO::Socket::INET",
+                                "-e",
+                                "alarm 10; $s = IO::Socket::INET->new(PeerAddr => shift, LocalPort => 445, Proto => 'udp'); $s->send('?'); $s->recv($reply, 9); print $reply",
+                                address("office") + ":445"));
         assertEquals(
                 "",
                 a.inContainer(
@@ -179,23 +189,30 @@ final class ExposeTest {
                 .start(
                         b.machine().file("/run/echo.log"),
                         EchoServer.server(
-                                "host", "127.0.0.1:9100", "192.168.1.2:9101", "127.0.0.1:9102"));
+                                "host",
+                                "127.0.0.1:9100",
+                                "192.168.1.2:9101",
+                                "127.0.0.1:9102",
+                                "0.0.0.0:9103"));
         b.warren("expose", "add", "nas", "192.168.1.20", "--ports", "445", "--network", "back")
                 .orFail();
-        b.warren("expose", "add", "local", "localhost", "--ports", "9100", "--network", "back")
+        b.warren("expose", "add", "local", "localhost", "--ports", "9100,9103", "--network", "back")
                 .orFail();
-        b.warren("expose", "add", "own", "192.168.1.2", "--ports", "9101", "--network", "back")
+        b.warren("expose", "add", "own", "192.168.1.2", "--ports", "9101,9103", "--network", "back")
                 .orFail();
 
         awaitAnswers(
                 in("vault"),
-                "shop host host refused",
+                "shop host host host host refused",
                 address("nas") + ":445",
                 address("local") + ":9100",
                 address("own") + ":9101",
+                address("local") + ":9103",
+                address("own") + ":9103",
                 address("local") + ":9102");
         assertFalse(PortProbe.responds(netns("vault"), "192.168.1.20", "445/tcp"));
         assertFalse(PortProbe.responds(netns("app"), address("nas"), "445/tcp"));
+        assertContains("--network warren --allow app", a.warren("why", "app", "nas:445"));
     }
 
     @Test
@@ -232,6 +249,11 @@ final class ExposeTest {
         }
         for (String name : List.of("app", "office", "local", "vault")) {
             assertFalse(PortProbe.responds(guest, address(name), "9100/tcp"), name);
+        }
+        for (WarrenNode node : List.of(a, b)) {
+            for (String server : List.of("office:445", "nas:445")) {
+                node.warren("why", "guest", server).orFail();
+            }
         }
         // The guest has one address on each network, and rules protect it like a container.
         String onBack =

@@ -90,7 +90,9 @@ final class NamedNetworksTest {
                                 == 0);
         onA.docker("rm", "--force", "app").orFail();
         Command.Result refused = a.warren("network", "remove", "back");
-        assertTrue(refused.err().contains("has containers or devices on b"), refused::toString);
+        assertTrue(
+                refused.err().contains("has containers, devices or exposed machines on b"),
+                refused::toString);
         onB.docker("rm", "--force", "db").orFail();
         a.warren("network", "remove", "back").orFail();
         assertEquals("", describe(onA, "back"));

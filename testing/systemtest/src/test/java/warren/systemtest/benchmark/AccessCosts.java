@@ -19,9 +19,8 @@ import warren.lab.Machine;
 import warren.lab.WarrenNode;
 import warren.systemtest.Dist;
 
-/// `warren access`, `expose` and limited devices. Node b has the containers, each with a rule of
-/// its
-/// network, and node a has their client and changes the rules.
+/// `warren access`, `warren expose` and limited devices. Node b has the containers, each with a
+/// rule of its network. Node a has their client, and changes the rules.
 final class AccessCosts implements AutoCloseable {
     private static final int ROUNDS = 8;
 

@@ -76,7 +76,7 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
 
     public State check(Connection connection) {
         boolean hasRule = hasRule(connection);
-        CheckResult outOfReach = local.checkReach(connection);
+        CheckResult outOfReach = local.rules().checkReach(connection);
         if (outOfReach != null) {
             return new State(outOfReach, false, null, null, null, null, null);
         }

@@ -9,11 +9,9 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.why.resolve.Connection;
-import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.container.Ports;
-import warren.agent.machine.device.Device;
 import warren.agent.machine.firewall.HostPorts;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.map.LiveMap;
@@ -57,7 +55,7 @@ public record PortInspector(
         List<Ports> admitted = List.of(Ports.ALL);
         Restricted restricted = now.restricted(target);
         if (!exempt && restricted != null && restricted.protection().hasRules()) {
-            var inspector = new RuleInspector(now, names, admissions.get());
+            RuleInspector inspector = rules();
             admitted = inspector.admittedPorts(restricted, source);
             rule = inspector.check(restricted, sender, source, ports);
         } else if (!exempt && toHost && ports.first() != 0 && !isServed(target, ports)) {
@@ -100,14 +98,7 @@ public record PortInspector(
             CheckResult rule,
             List<Ports> admitted,
             Ports ports) {
-        List<Ports> open =
-                machine.ports().stream()
-                        .flatMap(
-                                own ->
-                                        admitted.stream()
-                                                .filter(own::overlaps)
-                                                .map(own::intersection))
-                        .toList();
+        List<Ports> open = Ports.common(machine.ports(), admitted);
         Integer substitute = ports.first() == 0 ? firstTcpPort(open) : null;
         Ports tried = substitute == null ? ports : Ports.parse(":" + substitute + "/tcp");
         Diagnosis closed = null;
@@ -129,34 +120,8 @@ public record PortInspector(
                 null);
     }
 
-    /// Why a limited device on this node may not make a connection; null if it may, or if the
-    /// source
-    /// is no such device.
-    @Nullable CheckResult checkReach(Connection connection) {
-        NetworkMap now = map.get();
-        IpAddress source = connection.from().workload();
-        Device device = source == null ? null : now.device(source);
-        AccessRule reach = device == null ? null : device.reach();
-        if (device == null || reach == null) {
-            return null;
-        }
-        boolean toGateway = connection.to().isNode() && connection.to().node() == null;
-        Ports ports = connection.ports();
-        boolean listed =
-                admissions
-                        .get()
-                        .admitting(device.address(), reach, now.ipv4(connection.address()))
-                        .stream()
-                        .anyMatch(it -> it.ports().overlaps(ports));
-        return listed && !toGateway
-                ? null
-                : CheckResult.failed(
-                        ABOUT,
-                        Refusal.outOfReach(
-                                        device.name(),
-                                        reach,
-                                        connection.to().name() + Connection.portSuffix(ports))
-                                .on(now.own().name()));
+    RuleInspector rules() {
+        return new RuleInspector(map.get(), names, admissions.get());
     }
 
     private IpAddress nodeAddress() {

@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.CheckResult;
+import warren.agent.diagnostics.why.resolve.Connection;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.AppliedRule;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.PendingRule;
 import warren.agent.machine.container.Ports;
+import warren.agent.machine.device.Device;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.map.Restricted;
 import warren.agent.naming.access.Admissions;
@@ -21,7 +23,7 @@ import warren.cluster.node.NamedAddress;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
-/// Explains what the access rules of a container or device on this node do with one client.
+/// Explains what the rules of this node's containers and devices do with one connection.
 record RuleInspector(NetworkMap map, Names names, Admissions admissions) {
     /// The ports at which all of the target's rules admit a client.
     ///
@@ -29,17 +31,12 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions) {
     List<Ports> admittedPorts(Restricted target, @Nullable IpAddress source) {
         List<Ports> common = List.of(Ports.ALL);
         for (AppliedRule applied : target.protection().rules()) {
-            List<Ports> before = common;
             common =
-                    admissions.admitting(target.address(), applied.rule(), source).stream()
-                            .map(AccessRule.Entry::ports)
-                            .flatMap(
-                                    it ->
-                                            before.stream()
-                                                    .filter(it::overlaps)
-                                                    .map(it::intersection))
-                            .distinct()
-                            .toList();
+                    Ports.common(
+                            admissions.admitting(target.address(), applied.rule(), source).stream()
+                                    .map(AccessRule.Entry::ports)
+                                    .toList(),
+                            common);
         }
         return common;
     }
@@ -126,5 +123,31 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions) {
         String other = names.projectNameOf(source);
         return refusal.deniedToOtherProject(
                 service, other == null ? refusal.client() : service + "." + other);
+    }
+
+    /// Null unless the source is a limited device on this node that may not make the connection.
+    @Nullable CheckResult checkReach(Connection connection) {
+        IpAddress source = connection.from().workload();
+        Device device = source == null ? null : map.device(source);
+        AccessRule reach = device == null ? null : device.reach();
+        if (device == null || reach == null) {
+            return null;
+        }
+        boolean toGateway = connection.to().isNode() && connection.to().node() == null;
+        Ports ports = connection.ports();
+        boolean listed =
+                admissions
+                        .admitting(device.address(), reach, map.ipv4(connection.address()))
+                        .stream()
+                        .anyMatch(it -> it.ports().overlaps(ports));
+        return listed && !toGateway
+                ? null
+                : CheckResult.failed(
+                        PortInspector.ABOUT,
+                        Refusal.outOfReach(
+                                        device.name(),
+                                        reach,
+                                        connection.to().name() + Connection.portSuffix(ports))
+                                .on(map.own().name()));
     }
 }

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Ports;
@@ -46,6 +48,7 @@ public record NetworkAdvice(
         /// A container that Docker does not run, such as a namespace from `warren attach`.
         OTHER_CONTAINER,
         DEVICE,
+        EXPOSED,
         NODE
     }
 
@@ -79,7 +82,25 @@ public record NetworkAdvice(
         if (client.kind == Kind.NODE) {
             return testFromContainer();
         }
+        if (server.kind == Kind.EXPOSED) {
+            return exposeAgain();
+        }
         return joinable(client, server).map(this::connectClient).orElseGet(this::ownNetwork);
+    }
+
+    /// An exposed machine is on one network for each of its names.
+    private Remedy exposeAgain() {
+        String network =
+                client.networks.isEmpty() ? Names.COMMON_NETWORK : client.networks.getFirst();
+        return Remedy.of(
+                "on %s, expose the machine under a second name, on %s"
+                        .formatted(
+                                server.node,
+                                client.networks.isEmpty()
+                                        ? "a network that " + client.name + " then joins"
+                                        : "a network of " + client.name),
+                "warren expose add NAME ADDRESS --ports PORTS --network %s --allow %s"
+                        .formatted(ShellText.quote(network), ShellText.quote(serverRule())));
     }
 
     /// A network of `peer` that `end` can join without opening anything else. On the default
@@ -99,9 +120,16 @@ public record NetworkAdvice(
     private Remedy connectClient(String network) {
         return client.kind == Kind.DEVICE
                 ? Remedy.of(
-                        "remove the device on %s, and add it again with `--network %s`"
-                                .formatted(client.node, network))
+                        "remove the device on %s, and add it again with `%s`"
+                                .formatted(client.node, networkOptions(client, network)))
                 : connect(client, network, client.isProtected ? "none" : null);
+    }
+
+    /// The options that add a network to those of a device.
+    private static String networkOptions(End device, String added) {
+        return Stream.concat(device.networks.stream(), Stream.of(added))
+                .map(it -> "--network " + it)
+                .collect(Collectors.joining(" "));
     }
 
     private static Remedy connect(End end, String network, @Nullable String rule) {
@@ -160,8 +188,8 @@ public record NetworkAdvice(
         return server.kind == Kind.DEVICE
                 ? Remedy.of(
                         advice
-                                + "run this on %s, add the device again with `--network %s`, and repeat `warren why`"
-                                        .formatted(server.node, network),
+                                + "run this on %s, add the device again with `%s`, and repeat `warren why`"
+                                        .formatted(server.node, networkOptions(server, network)),
                         create)
                 : Remedy.of(
                         advice

@@ -15,6 +15,7 @@ import warren.agent.machine.container.Ports;
 import warren.agent.naming.names.Names;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
+import warren.control.ClusterContainer;
 import warren.control.Remedy;
 import warren.net.IpAddress;
 
@@ -93,8 +94,16 @@ public record NetworkSurvey(TargetResolver targets) {
     }
 
     private Kind kindOf(List<IpAddress> addresses) {
-        if (addresses.stream().anyMatch(it -> targets.map().get().device(it) != null)) {
+        Set<ClusterContainer.Kind> listed =
+                targets.names().containers().stream()
+                        .filter(it -> addresses.contains(IpAddress.parse(it.address())))
+                        .map(ClusterContainer::kind)
+                        .collect(toSet());
+        if (listed.contains(ClusterContainer.Kind.DEVICE)) {
             return Kind.DEVICE;
+        }
+        if (listed.contains(ClusterContainer.Kind.EXPOSED)) {
+            return Kind.EXPOSED;
         }
         return addresses.stream().anyMatch(this::isDocker) ? Kind.CONTAINER : Kind.OTHER_CONTAINER;
     }

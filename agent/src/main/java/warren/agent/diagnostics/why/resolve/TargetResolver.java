@@ -11,6 +11,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.device.Device;
 import warren.agent.machine.firewall.StableRules;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
@@ -107,18 +108,29 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
             return List.of();
         }
         Member peer = target.node();
-        Container local = map.get().container(address);
         Stream<IpAddress> others =
                 peer == null
-                        ? map.get().local().containers().stream()
-                                .filter(it -> local != null && it.netns().equals(local.netns()))
-                                .map(Container::address)
+                        ? localAddresses(address)
                         : names.viewOf(List.of()).everywhere(target.name()).stream()
                                 .filter(
                                         it ->
                                                 owns(peer, it)
                                                         && target.name().equals(names.nameOf(it)));
         return Stream.concat(Stream.of(ipv4(address)), others).distinct().toList();
+    }
+
+    private Stream<IpAddress> localAddresses(IpAddress address) {
+        NetworkMap now = map.get();
+        Device device = now.device(address);
+        if (device != null) {
+            return now.local().devices().stream()
+                    .filter(it -> it.ownAddress().equals(device.ownAddress()))
+                    .map(Device::address);
+        }
+        Container container = now.container(address);
+        return now.local().containers().stream()
+                .filter(it -> container != null && it.netns().equals(container.netns()))
+                .map(Container::address);
     }
 
     /// The names of the networks that an end is on, in alphabetical order.

@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import warren.agent.diagnostics.why.resolve.NetworkAdvice.End;
 import warren.agent.diagnostics.why.resolve.NetworkAdvice.Kind;
@@ -130,7 +132,8 @@ class NetworkAdviceTest {
                 with(
                         kinds.get("web") == Kind.DEVICE ? "web" : "db",
                         Kind.DEVICE,
-                        Map.of(device.group(1), OPEN));
+                        Stream.of(device.group(1).split(" --network "))
+                                .collect(Collectors.toMap(it -> it, _ -> OPEN)));
             }
         }
 
