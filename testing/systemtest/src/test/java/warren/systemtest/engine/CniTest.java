@@ -172,6 +172,23 @@ final class CniTest {
     }
 
     @Test
+    void theNetworksRuleProtectsANewContainerAndReplacesItsOwnRule() {
+        List.of("db", "web", "guest").forEach(CniTest::namespace);
+        var _ = callConcurrently("ADD", List.of("web", "guest"));
+        a.warren("access", "set", "db", "guest").orFail();
+        try {
+            String db =
+                    call("ADD", "db", warren("1.0.0").put("warren.allow", "web")).orFail().out();
+            String address = Manual.find("\"(10[.]100[.0-9]+)/32", db).getFirst();
+
+            assertFalse(a.reaches("web", address));
+            a.assertReaches("guest", address);
+        } finally {
+            a.warren("access", "remove", "db").orFail();
+        }
+    }
+
+    @Test
     void anEditedFileIsKeptAndARuleOutsideWarrensEntryStopsTheContainer() {
         String file = "/etc/cni/net.d/zz-warren.conflist";
         a.machine().sh("sed -i '1a \"warren.allow\": \"web\",' " + file);

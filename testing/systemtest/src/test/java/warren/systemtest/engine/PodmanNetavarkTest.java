@@ -108,6 +108,18 @@ final class PodmanNetavarkTest {
     }
 
     @Test
+    void theNetworksRuleProtectsANewContainer() {
+        peer.warren("access", "set", "db", "web").orFail();
+        try {
+            run("--network=warren");
+            assertFalse(peer.reaches("other", address()));
+            peer.awaitPing("web", address());
+        } finally {
+            peer.warren("access", "remove", "db").orFail();
+        }
+    }
+
+    @Test
     void aSubnetSelectsAnIsolatedNetwork() {
         podman("network create --driver warren --subnet 10.100.200.0/24 back");
         peer.container("inside", "10.100.200.200");
