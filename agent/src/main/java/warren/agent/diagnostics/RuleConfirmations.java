@@ -29,8 +29,7 @@ public record RuleConfirmations(DiagnosticClient client, RuleProgress local) {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(6);
 
     /// Returns the nodes that have not confirmed in time. A dead node is not asked. Returns early
-    /// if
-    /// another change has replaced this one.
+    /// if another change has replaced this one.
     public List<NodeRef> collect(NetworkEntry change) throws IOException {
         long startNanos = client.host().nanoTime();
         var request = new Request.Confirmation(change);

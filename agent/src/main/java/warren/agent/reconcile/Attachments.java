@@ -387,8 +387,7 @@ public final class Attachments implements AddressPool, Feature {
     }
 
     /// Replaces the DNS names of the containers with these keys. The ruleset follows them first.
-    /// The
-    /// new names resolve before they are saved.
+    /// The new names resolve before they are saved.
     public void setNames(Map<String, ContainerNames> names) throws IOException {
         boolean changesRules = changesRules(names);
         if (changesRules) {

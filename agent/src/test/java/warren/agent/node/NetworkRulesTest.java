@@ -362,6 +362,8 @@ final class NetworkRulesTest {
                     List.of(changed, 1),
                     List.of(removal.changed(), removal.get().unconfirmed().size()));
         }
+        var request = new AccessRequest("db", null, null);
+        assertEquals(1, a.daemon().call(Routes.REMOVE_ACCESS, request).unconfirmed().size());
     }
 
     @Test

@@ -57,8 +57,7 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int IPS_DST_NAT = 32;
 
     /// `struct nf_ct_tcp_flags`: sets `IP_CT_TCP_FLAG_BE_LIBERAL`, and clears
-    /// `IP_CT_TCP_FLAG_MAXACK_SET`,
-    /// with which a reset must be in the window.
+    /// `IP_CT_TCP_FLAG_MAXACK_SET`, with which a reset must be in the window.
     private static final byte[] LIBERAL = {0x08, 0x28};
 
     private final NetlinkSocket socket;

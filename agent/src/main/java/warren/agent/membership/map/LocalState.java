@@ -61,6 +61,11 @@ public record LocalState(
         return devices.stream().filter(this::isAdmitted).toList();
     }
 
+    /// A device on each of its networks.
+    public List<Device> placementsOf(Device device) {
+        return devices.stream().filter(it -> it.ownAddress().equals(device.ownAddress())).toList();
+    }
+
     public boolean isAdmitted(Device device) {
         return addresses.holds(device.allocation(), device.address())
                 && networks.displacedAt(device.address()) == null;

@@ -132,15 +132,17 @@ public record NetworkRuleFeature(
                         : choice.names().title(choice.parse(given));
         NetworkEntry before = table.get(Rule.key(title, name));
         boolean exists = before instanceof Rule;
-        if (strict && !exists) {
+        // A node may still not have confirmed an earlier removal.
+        List<NodeRef> unconfirmed = List.of();
+        if (before != null) {
+            unconfirmed = exists ? write(title, name, null) : confirmations.collect(before);
+        }
+        if (strict && !exists && unconfirmed.isEmpty()) {
             throw RuleRequests.missing(name, title, table).refusal();
         }
         if (before == null) {
             return Outcome.unchanged(null);
         }
-        // A node may still not have confirmed an earlier removal.
-        List<NodeRef> unconfirmed =
-                exists ? write(title, name, null) : confirmations.collect(before);
         return new Outcome<>(
                 new AccessChange(describe(title, name, null), unconfirmed, List.of()), exists);
     }

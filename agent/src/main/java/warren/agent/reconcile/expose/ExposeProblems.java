@@ -3,20 +3,23 @@ package warren.agent.reconcile.expose;
 
 import java.io.IOException;
 import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.ExposedMachine;
+import warren.agent.machine.container.Ports;
 import warren.control.Diagnosis;
+import warren.control.text.ShellText;
 
 /// The text of the problems of exposed machines. Pure.
 public final class ExposeProblems {
     private ExposeProblems() {}
 
-    static Diagnosis notAttached(String name, IOException failure) {
+    static Diagnosis notAttached(ExposedMachine machine, IOException failure) {
         return ProblemCode.EXPOSE_FAILED
-                .of("the exposed machine " + name + " is not connected")
+                .of("the exposed machine " + machine.name() + " is not connected")
                 .because(String.valueOf(failure.getMessage()))
                 .fix(
-                        "remove it on this node, and then add it again",
-                        "warren expose remove " + name);
+                        "on this node, expose the machine again",
+                        replacement(machine, machine.portsText()));
     }
 
     static Diagnosis notRemoved(IOException failure) {
@@ -27,14 +30,29 @@ public final class ExposeProblems {
                 .fix(ProblemCode.CHECK_LOG);
     }
 
-    /// @param port a single port, as in "port 22/tcp"
-    public static Diagnosis notForwarded(ExposedMachine machine, String port) {
+    /// @param port a single port
+    public static Diagnosis notForwarded(ExposedMachine machine, Ports port) {
+        String added = port.toString().substring(1);
         return ProblemCode.NOTHING_LISTENS
-                .of("%s does not forward %s".formatted(machine.name(), port))
+                .of("%s does not forward port %s".formatted(machine.name(), added))
                 .because("it is an exposed machine with the ports " + machine.portsText())
                 .fix(
-                        "remove it on its node, and add it again with more ports",
-                        "warren expose remove " + machine.name());
+                        "on its node, expose the machine again with that port too",
+                        replacement(machine, machine.portsText() + "," + added));
+    }
+
+    /// The commands that give a machine other ports, and keep its network and its rule.
+    private static String replacement(ExposedMachine machine, String ports) {
+        AccessRule rule = machine.rule();
+        return "warren expose remove %1$s && warren expose add %1$s %2$s --ports %3$s --network %4$s%5$s"
+                .formatted(
+                        machine.name(),
+                        machine.target(),
+                        ports,
+                        ShellText.quote(machine.network()),
+                        rule == null
+                                ? ""
+                                : " --allow " + ShellText.quote(rule.toString().replace(" ", "")));
     }
 
     /// @param refused whether the machine has refused the connection, and not ignored it

@@ -113,7 +113,7 @@ public final class ExposeStep {
             try {
                 attach(machine);
             } catch (IOException e) {
-                found.put(machine.name(), ExposeProblems.notAttached(machine.name(), e));
+                found.put(machine.name(), ExposeProblems.notAttached(machine, e));
             }
         }
         failures = found;

@@ -2,6 +2,8 @@
 package warren.agent.diagnostics.why;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import warren.agent.diagnostics.why.observe.ConnectionProblems;
@@ -9,6 +11,7 @@ import warren.agent.diagnostics.why.observe.EndFacts;
 import warren.agent.diagnostics.why.observe.HostPortProblems;
 import warren.agent.diagnostics.why.observe.Listeners;
 import warren.agent.diagnostics.why.observe.ListenersTest;
+import warren.agent.diagnostics.why.observe.ReachProblems;
 import warren.agent.diagnostics.why.observe.Refusal;
 import warren.agent.diagnostics.why.observe.Reply;
 import warren.agent.diagnostics.why.resolve.Connection;
@@ -21,10 +24,13 @@ import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.AppliedRule;
 import warren.agent.machine.container.Ports;
 import warren.agent.machine.container.Readiness;
+import warren.agent.machine.device.Device;
 import warren.agent.machine.host.PingBurst;
 import warren.agent.machine.kernel.SocketTable;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
+import warren.net.PresharedKey;
+import warren.net.PublicKey;
 
 /// The problems that only `warren why` reports.
 public final class WhySamples {
@@ -81,7 +87,8 @@ public final class WhySamples {
                 refusal("web", null, "web", port).unconfirmed("host-b"),
                 refusal("backup", "db", "web", port).denied("web"),
                 refusal("none", "*", "web", port).denied("web"),
-                Refusal.outOfReach("guest", AccessRule.parse("wiki:80"), "db:5432"),
+                outOfReach(new Target("db", "host-b", null, IpAddress.parse("10.100.0.2"), false)),
+                outOfReach(new Target("host-b", "host-b", null, null, true)),
                 HostPortProblems.closedToContainers("host-b", port).on("host-b"),
                 HostPortProblems.closedToNodes(
                                 "host-b", IpAddress.parse("fd11:0:7::2"), port, false)
@@ -144,5 +151,24 @@ public final class WhySamples {
                 new AppliedRule(AccessRule.parse(rule), name),
                 client,
                 port);
+    }
+
+    private static Diagnosis outOfReach(Target to) {
+        IpAddress address = IpAddress.parse("10.100.0.9");
+        Device guest =
+                new Device(
+                        "guest",
+                        new PublicKey(new byte[32]),
+                        PresharedKey.none(),
+                        address,
+                        "warren",
+                        Instant.EPOCH.plus(Duration.ofHours(8)),
+                        address,
+                        AccessRule.parse("wiki:80"));
+        return ReachProblems.outOfReach(
+                List.of(guest, guest.on("backend", IpAddress.parse("10.100.192.9"))),
+                to,
+                Ports.parse(":5432/tcp"),
+                Instant.EPOCH);
     }
 }

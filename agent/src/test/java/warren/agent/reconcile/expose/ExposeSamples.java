@@ -4,6 +4,7 @@ package warren.agent.reconcile.expose;
 import java.io.IOException;
 import java.util.List;
 import warren.agent.machine.container.ExposedMachine;
+import warren.agent.machine.container.Ports;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
@@ -14,9 +15,10 @@ public final class ExposeSamples {
     public static List<Diagnosis> all() {
         return List.of(
                 ExposeProblems.notAttached(
-                        "nas", new IOException("nft failed: No such file or directory")),
+                        machine("192.168.1.20"),
+                        new IOException("nft failed: No such file or directory")),
                 ExposeProblems.notRemoved(new IOException("No space left on device")),
-                ExposeProblems.notForwarded(machine("192.168.1.20"), "port 22/tcp"),
+                ExposeProblems.notForwarded(machine("192.168.1.20"), Ports.parse(":22/tcp")),
                 ExposeProblems.unanswered(machine("192.168.1.20"), 445, true),
                 ExposeProblems.unanswered(machine("192.168.1.20"), 445, false),
                 ExposeProblems.unanswered(machine("127.0.0.1"), 445, false),

@@ -109,6 +109,13 @@ final class ExposeTest {
         assertTrue((result.out() + result.err()).contains(words), result::toString);
     }
 
+    private static void assertReaches(WarrenNode node, String client, String server) {
+        String report = node.warren("why", client, server).orFail().out();
+        assertTrue(
+                report.contains(client + " reaches " + server) && !report.contains("problem:"),
+                report);
+    }
+
     @Test
     @Order(1)
     void aDeviceReachesBothSitesWithItsOldFile() {
@@ -166,8 +173,12 @@ final class ExposeTest {
     @Test
     @Order(2)
     void whyTestsTheMachineItself() {
-        a.warren("why", "app", "shop").orFail();
-        assertContains("shop does not forward port 22/tcp", a.warren("why", "app", "shop:22"));
+        assertReaches(a, "app", "shop");
+        Command.Result closed = a.warren("why", "app", "shop:22");
+        assertContains("shop does not forward port 22/tcp", closed);
+        assertContains(
+                "add shop 192.168.1.20 --ports 445,2049,22/tcp --network warren --allow 'app,laptop'",
+                closed);
         assertContains(
                 "192.168.1.20:2049, which refuses connections",
                 a.warren("why", "app", "shop:2049"));
@@ -252,7 +263,7 @@ final class ExposeTest {
         }
         for (WarrenNode node : List.of(a, b)) {
             for (String server : List.of("office:445", "nas:445")) {
-                node.warren("why", "guest", server).orFail();
+                assertReaches(node, "guest", server);
             }
         }
         // The guest has one address on each network, and rules protect it like a container.

@@ -8,7 +8,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.diagnostics.remote.Request;
-import warren.agent.diagnostics.why.resolve.Connection;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.container.Ports;
@@ -104,7 +103,7 @@ public record PortInspector(
         Diagnosis closed = null;
         boolean probed = false;
         if (tried.first() != 0 && !machine.forwards(tried)) {
-            closed = ExposeProblems.notForwarded(machine, Connection.portText(tried));
+            closed = ExposeProblems.notForwarded(machine, tried);
         } else if (tried.first() != 0
                 && !rule.isBad()
                 && tried.protocols().contains(Ports.Protocol.TCP)) {
@@ -121,7 +120,7 @@ public record PortInspector(
     }
 
     RuleInspector rules() {
-        return new RuleInspector(map.get(), names, admissions.get());
+        return new RuleInspector(map.get(), names, admissions.get(), host.instant());
     }
 
     private IpAddress nodeAddress() {

@@ -119,16 +119,4 @@ public record Refusal(
                 "warren access set %s %s --network %s"
                         .formatted(ShellText.quote(subject), ShellText.quote(rule), network));
     }
-
-    /// For a device with a limited reach.
-    public static Diagnosis outOfReach(String device, AccessRule reach, String destination) {
-        return ProblemCode.ACCESS_DENIED
-                .of("the device %s may not connect to %s".formatted(device, destination))
-                .because(
-                        "it was added with `--reach %s`"
-                                .formatted(reach.toString().replace(" ", "")))
-                .fix(
-                        "remove the device on its gateway, and add it again with more destinations",
-                        "warren device remove " + device);
-    }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.why.observe;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +25,7 @@ import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
 /// Explains what the rules of this node's containers and devices do with one connection.
-record RuleInspector(NetworkMap map, Names names, Admissions admissions) {
+record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant now) {
     /// The ports at which all of the target's rules admit a client.
     ///
     /// @param source null for a node
@@ -144,10 +145,11 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions) {
                 ? null
                 : CheckResult.failed(
                         PortInspector.ABOUT,
-                        Refusal.outOfReach(
-                                        device.name(),
-                                        reach,
-                                        connection.to().name() + Connection.portSuffix(ports))
+                        ReachProblems.outOfReach(
+                                        map.local().placementsOf(device),
+                                        connection.to(),
+                                        ports,
+                                        now)
                                 .on(map.own().name()));
     }
 }

@@ -22,7 +22,7 @@ public record Target(
     }
 
     /// Whether no container is known at the address, which then stands in for the name.
-    boolean isNameless() {
+    public boolean isNameless() {
         return address != null && name.equals(address.toString());
     }
 

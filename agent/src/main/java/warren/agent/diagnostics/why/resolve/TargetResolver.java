@@ -123,9 +123,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         NetworkMap now = map.get();
         Device device = now.device(address);
         if (device != null) {
-            return now.local().devices().stream()
-                    .filter(it -> it.ownAddress().equals(device.ownAddress()))
-                    .map(Device::address);
+            return now.local().placementsOf(device).stream().map(Device::address);
         }
         Container container = now.container(address);
         return now.local().containers().stream()

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.why.observe;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.diagnostics.why.resolve.Connection;
+import warren.agent.diagnostics.why.resolve.Target;
+import warren.agent.machine.container.Ports;
+import warren.agent.machine.device.Device;
+import warren.control.Diagnosis;
+import warren.control.text.ShellText;
+
+/// Explains why a device that was added with `--reach` may not make a connection.
+public final class ReachProblems {
+    private ReachProblems() {}
+
+    /// @param placements the device on each of its networks
+    public static Diagnosis outOfReach(
+            List<Device> placements, Target to, Ports ports, Instant now) {
+        Device device = placements.getFirst();
+        String reach = String.valueOf(device.reach()).replace(" ", "");
+        String destination = to.name() + Connection.portSuffix(ports);
+        Diagnosis problem =
+                ProblemCode.ACCESS_DENIED
+                        .of(
+                                "the device %s may not connect to %s"
+                                        .formatted(device.name(), destination))
+                        .because("it was added with `--reach %s`".formatted(reach));
+        if (to.isNode() || to.isNameless()) {
+            return problem.fix(
+                    "give the service a name with `warren expose add`, which `--reach` can list");
+        }
+        return problem.fix(
+                "on its gateway, add the device again with that destination too, and import the new file",
+                replacement(
+                        placements,
+                        reach.equals("none") ? destination : reach + "," + destination,
+                        now));
+    }
+
+    /// The commands that give a device other destinations, and keep its networks and its expiry.
+    private static String replacement(List<Device> placements, String reach, Instant now) {
+        Device device = placements.getFirst();
+        Instant expires = device.expires();
+        return "warren device remove %1$s && warren device add %1$s %2$s --reach %3$s%4$s"
+                .formatted(
+                        device.name(),
+                        placements.stream()
+                                .map(it -> "--network " + ShellText.quote(it.network()))
+                                .collect(Collectors.joining(" ")),
+                        ShellText.quote(reach),
+                        expires == null
+                                ? ""
+                                : " --ttl %dm"
+                                        .formatted(
+                                                Math.max(
+                                                        1,
+                                                        Duration.between(now, expires)
+                                                                .toMinutes())));
+    }
+}
