@@ -167,8 +167,14 @@ public final class WhySamples {
                         AccessRule.parse("wiki:80"));
         return ReachProblems.outOfReach(
                 List.of(guest, guest.on("backend", IpAddress.parse("10.100.192.9"))),
-                to,
-                Ports.parse(":5432/tcp"),
+                new Connection(
+                        new Target("guest", "host-a", null, address, false),
+                        to,
+                        IpAddress.parse("10.100.0.2"),
+                        null,
+                        Ports.parse(":5432/tcp"),
+                        "warren",
+                        null),
                 Instant.EPOCH);
     }
 }

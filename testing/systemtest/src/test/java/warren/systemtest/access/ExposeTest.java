@@ -241,7 +241,7 @@ final class ExposeTest {
                                 "--network",
                                 "back",
                                 "--reach",
-                                "office:445,nas:445,vault/udp")
+                                "office:445,nas.back:445,vault/udp")
                         .orFail()
                         .out());
         Path guest = laptop.machine().network();
@@ -266,6 +266,7 @@ final class ExposeTest {
                 assertReaches(node, "guest", server);
             }
         }
+        assertContains("vault/udp,local.back:9100'", a.warren("why", "guest", "local:9100"));
         // The guest has one address on each network, and rules protect it like a container.
         String onBack =
                 a.inContainer("vault", "dig", "+short", "@169.254.1.1", "guest").out().strip();

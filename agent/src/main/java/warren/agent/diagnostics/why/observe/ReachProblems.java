@@ -8,7 +8,6 @@ import java.util.stream.Collectors;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.why.resolve.Connection;
 import warren.agent.diagnostics.why.resolve.Target;
-import warren.agent.machine.container.Ports;
 import warren.agent.machine.device.Device;
 import warren.control.Diagnosis;
 import warren.control.text.ShellText;
@@ -19,10 +18,12 @@ public final class ReachProblems {
 
     /// @param placements the device on each of its networks
     public static Diagnosis outOfReach(
-            List<Device> placements, Target to, Ports ports, Instant now) {
+            List<Device> placements, Connection connection, Instant now) {
         Device device = placements.getFirst();
+        Target to = connection.to();
+        String port = Connection.portSuffix(connection.ports());
         String reach = String.valueOf(device.reach()).replace(" ", "");
-        String destination = to.name() + Connection.portSuffix(ports);
+        String destination = to.name() + port;
         Diagnosis problem =
                 ProblemCode.ACCESS_DENIED
                         .of(
@@ -33,12 +34,15 @@ public final class ReachProblems {
             return problem.fix(
                     "give the service a name with `warren expose add`, which `--reach` can list");
         }
+        // A plain name would apply on all of the device's networks. A subnet cannot follow a name.
+        String network = connection.network();
+        String added =
+                placements.size() == 1 || network == null || network.contains("/")
+                        ? destination
+                        : to.name() + "." + network + port;
         return problem.fix(
-                "on its gateway, add the device again with that destination too, and import the new file",
-                replacement(
-                        placements,
-                        reach.equals("none") ? destination : reach + "," + destination,
-                        now));
+                "on its gateway, add the device again with that destination too, and import the new file. Repeat any `--endpoint`, `--no-dns` or `--public-key` that you gave",
+                replacement(placements, reach.equals("none") ? added : reach + "," + added, now));
     }
 
     /// The commands that give a device other destinations, and keep its networks and its expiry.

@@ -145,11 +145,7 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
                 ? null
                 : CheckResult.failed(
                         PortInspector.ABOUT,
-                        ReachProblems.outOfReach(
-                                        map.local().placementsOf(device),
-                                        connection.to(),
-                                        ports,
-                                        now)
+                        ReachProblems.outOfReach(map.local().placementsOf(device), connection, now)
                                 .on(map.own().name()));
     }
 }

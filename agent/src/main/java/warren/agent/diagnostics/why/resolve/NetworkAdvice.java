@@ -120,7 +120,7 @@ public record NetworkAdvice(
     private Remedy connectClient(String network) {
         return client.kind == Kind.DEVICE
                 ? Remedy.of(
-                        "remove the device on %s, and add it again with `%s` and any `--reach` and `--ttl` that it has"
+                        "remove the device on %s, and add it again with `%s` and its other options, such as `--reach` and `--ttl`"
                                 .formatted(client.node, networkOptions(client, network)))
                 : connect(client, network, client.isProtected ? "none" : null);
     }
@@ -188,7 +188,7 @@ public record NetworkAdvice(
         return server.kind == Kind.DEVICE
                 ? Remedy.of(
                         advice
-                                + "run this on %s, add the device again with `%s` and any `--reach` and `--ttl` that it has, and repeat `warren why`"
+                                + "run this on %s, add the device again with `%s` and its other options, such as `--reach` and `--ttl`, and repeat `warren why`"
                                         .formatted(server.node, networkOptions(server, network)),
                         create)
                 : Remedy.of(
