@@ -12,6 +12,7 @@ import warren.linux.errno.Errno;
 import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.NetlinkConstants;
 import warren.linux.netlink.NetlinkException;
+import warren.linux.netlink.NetlinkMessage;
 import warren.linux.netlink.NetlinkRequest;
 import warren.linux.netlink.NetlinkSocket;
 import warren.linux.netlink.PayloadReader;
@@ -26,6 +27,8 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int IPCTNL_MSG_CT_NEW = 0;
     private static final int IPCTNL_MSG_CT_GET = 1;
     private static final int IPCTNL_MSG_CT_DELETE = 2;
+    private static final int IPCTNL_MSG_CT_GET_STATS = 5;
+    private static final int CTA_STATS_GLOBAL_ENTRIES = 1;
     private static final int CTA_TUPLE_ORIG = 1;
     private static final int CTA_TUPLE_REPLY = 2;
     private static final int CTA_STATUS = 3;
@@ -70,10 +73,13 @@ public final class ConnectionTable implements AutoCloseable {
         return new ConnectionTable(NetlinkSocket.open(NetlinkConstants.NETLINK_NETFILTER));
     }
 
-    /// Reads the whole table, but keeps only the matching entries in memory. The kernel visits all
-    /// buckets of the host's table, which takes several milliseconds.
+    /// Reads the whole table, but keeps only the matching entries in memory. Unless the table is
+    /// empty, the kernel visits all buckets of the host's table, which takes several milliseconds.
     public List<Connection> find(Predicate<Connection> wanted) throws IOException {
         List<Connection> found = new ArrayList<>();
+        if (isEmpty()) {
+            return found;
+        }
         socket.scan(
                 request("list conntrack", IPCTNL_MSG_CT_GET, PayloadWriter.netfilter(0)),
                 message -> {
@@ -83,6 +89,24 @@ public final class ConnectionTable implements AutoCloseable {
                     }
                 });
         return found;
+    }
+
+    private boolean isEmpty() throws IOException {
+        var query =
+                request(
+                        "count conntrack entries",
+                        IPCTNL_MSG_CT_GET_STATS,
+                        PayloadWriter.netfilter(0));
+        for (NetlinkMessage message : socket.ask(query)) {
+            PayloadReader in = message.payload();
+            in.skip(4);
+            for (AttributeReader each = in.attributes(); each.next(); ) {
+                if (each.type() == CTA_STATS_GLOBAL_ENTRIES) {
+                    return each.u32() == 0;
+                }
+            }
+        }
+        return false;
     }
 
     /// Does nothing if the entry has expired.
