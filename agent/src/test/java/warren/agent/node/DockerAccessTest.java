@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +30,9 @@ import warren.agent.engine.docker.MemoryDocker;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.host.InterceptedFiles;
 import warren.cluster.node.FastCurves;
+import warren.control.AccessRequest;
 import warren.control.Diagnosis;
+import warren.control.Routes;
 
 /// How the Docker container `db` gets its access rule and keeps it, with a Docker in memory.
 @ExtendWith(FastCurves.class)
@@ -97,6 +100,47 @@ class DockerAccessTest {
         assertEquals(RuleTestNode.ALL, node.admitted());
         assertEquals(List.of(), node.agent.components().dataPlane.names.withRules());
         node.restart();
+        assertEquals(RuleTestNode.ALL, node.admitted());
+    }
+
+    private void setNetworkRule(String name, String rule) throws IOException {
+        node.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest(name, rule, null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"running", "stopped", "agent stopped"})
+    void aRenamedContainerKeepsTheRuleOfItsFormerName(String state) throws IOException {
+        setNetworkRule("db", "web");
+        run(NOTHING, NOTHING);
+        if (state.equals("stopped")) {
+            docker.stop("db");
+        }
+        docker.rename("db", "db-old");
+        if (state.equals("agent stopped")) {
+            node.restart();
+        }
+        inspect();
+        docker.start("db");
+        Set<String> seen = new TreeSet<>(node.admitted());
+        node.agent.host().filter().onLoad(() -> seen.addAll(node.admitted()));
+        inspect();
+        docker.stop("db");
+        node.restart();
+        docker.start("db");
+        inspect();
+
+        assertEquals(List.of(WEB, WEB), List.of(seen, node.admitted()));
+        setNetworkRule("db-old", "*");
+        assertEquals(RuleTestNode.ALL, node.admitted());
+    }
+
+    @Test
+    void aRenamedContainerStaysOpenIfItsFormerNameHasNoRule() throws IOException {
+        setNetworkRule("cache", "web");
+        run(NOTHING, NOTHING);
+        docker.rename("db", "db-old");
+        inspect();
+
         assertEquals(RuleTestNode.ALL, node.admitted());
     }
 

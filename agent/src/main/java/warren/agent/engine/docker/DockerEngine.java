@@ -370,7 +370,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
                             docker,
                             attachments,
                             descriptions,
-                            kept,
+                            new RuleKeeper(kept, attachments, networks::lastSeen),
                             background,
                             this::wakeLoop,
                             this::reconcileNetworks);

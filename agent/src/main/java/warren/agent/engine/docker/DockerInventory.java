@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -58,7 +57,12 @@ final class DockerInventory {
     /// Why the last inspection of a container has failed, by ID.
     private final Map<String, String> failures = new HashMap<>();
 
-    private BiConsumer<String, @Nullable DockerContainer> listener = (_, _) -> {};
+    /// See [RuleKeeper#inspected].
+    interface Listener {
+        void inspected(String id, @Nullable DockerContainer before, @Nullable DockerContainer now);
+    }
+
+    private Listener listener = (_, _, _) -> {};
 
     /// @param published what the node publishes now, by the key of an endpoint. After a start, that
     ///     is what the previous agent knew
@@ -76,9 +80,7 @@ final class DockerInventory {
         this.loop = loop;
     }
 
-    /// Passes each inspection to the listener with the container's ID, and null once the container
-    /// has been removed.
-    void onInspection(BiConsumer<String, @Nullable DockerContainer> next) {
+    void onInspection(Listener next) {
         listener = next;
     }
 
@@ -134,7 +136,7 @@ final class DockerInventory {
             case "destroy" -> {
                 containers.remove(id);
                 failures.remove(id);
-                listener.accept(id, null);
+                listener.inspected(id, null, null);
             }
             default -> containers.computeIfPresent(id, (_, it) -> it.after(event.action()));
         }
@@ -314,7 +316,7 @@ final class DockerInventory {
     private void inspected(String id, @Nullable DockerContainer container) {
         inspecting.remove(id);
         failures.remove(id);
-        listener.accept(id, container);
+        listener.inspected(id, containers.get(id), container);
         if (unknown.remove(id) && container != null && wasStopping(id, container)) {
             signals.add(id, String.valueOf(container.stop().signal()), container);
         }

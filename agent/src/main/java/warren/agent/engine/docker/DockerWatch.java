@@ -17,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
@@ -85,7 +84,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
             DockerApi docker,
             Attachments attachments,
             OwnDescriptions descriptions,
-            KeptRules kept,
+            RuleKeeper keeper,
             Executor background,
             Runnable wakeLoop,
             Loop.Work<Boolean> reconcileNetworks) {
@@ -97,8 +96,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         this.inventory =
                 new DockerInventory(
                         docker, background, this::post, () -> runNanos, this::published);
-        this.kept = kept;
-        inventory.onInspection(this::keepOptions);
+        this.kept = keeper.kept();
+        inventory.onInspection(keeper::inspected);
         this.recovery = new DockerRecovery(docker, attachments, background);
         this.subscription =
                 new DockerSubscription(
@@ -170,21 +169,6 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private void post(Runnable task) {
         inbox.add(task);
         wakeLoop.run();
-    }
-
-    private void keepOptions(String id, @Nullable DockerContainer container) {
-        if (container == null) {
-            kept.remove(id);
-            return;
-        }
-        container
-                .options()
-                .forEach(
-                        (network, option) -> {
-                            if (option instanceof RuleSetting.Valid(AccessRule rule)) {
-                                kept.put(id, network, rule);
-                            }
-                        });
     }
 
     private void apply(DockerEvent event) {

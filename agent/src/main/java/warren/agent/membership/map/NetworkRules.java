@@ -110,6 +110,18 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
         return protection(networkAt(device.address()), ContainerNames.of(device.name()), null);
     }
 
+    /// The rule of a network for a container that has only this name; null if there is none. If
+    /// several rules apply, the result admits nothing, because one rule cannot express them all.
+    public @Nullable AccessRule ruleFor(String name, int network) {
+        Network found = networks.get(network);
+        List<AppliedRule> rules =
+                found == null ? List.of() : found.rulesFor(ContainerNames.of(name));
+        if (rules.isEmpty()) {
+            return null;
+        }
+        return rules.size() == 1 ? rules.getFirst().rule() : AccessRule.CLOSED;
+    }
+
     /// The name by which the entries of a container's rules can mean its network, as in
     /// `web.backend`. `warren attach` gives a container no such name.
     String networkName(Container container) {

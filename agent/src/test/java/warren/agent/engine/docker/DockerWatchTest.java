@@ -48,7 +48,7 @@ class DockerWatchTest extends PluginTest {
                         docker,
                         attachments(),
                         new OwnDescriptions(),
-                        new KeptRules(state(), backup()),
+                        new RuleKeeper(new KeptRules(state(), backup()), attachments(), List::of),
                         requests::add,
                         () -> {},
                         this::reconcile);

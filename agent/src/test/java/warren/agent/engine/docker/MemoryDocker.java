@@ -84,7 +84,7 @@ public final class MemoryDocker implements AutoCloseable {
                         api,
                         attachments,
                         new OwnDescriptions(),
-                        new KeptRules(state, backup),
+                        new RuleKeeper(new KeptRules(state, backup), attachments, List::of),
                         requests::add,
                         () -> {},
                         () -> true);
