@@ -2,8 +2,14 @@
 package warren.agent.machine.device;
 
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
+import warren.control.text.ShellText;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.net.PresharedKey;
@@ -79,5 +85,23 @@ public record Device(
 
     public boolean hasExpired(Instant now) {
         return expires != null && !now.isBefore(expires);
+    }
+
+    /// This device on each of its networks, starting with the network of its own address.
+    ///
+    /// @param all the gateway's devices
+    public List<Device> attachmentsIn(Collection<Device> all) {
+        return all.stream()
+                .filter(it -> it.ownAddress.equals(ownAddress))
+                .sorted(
+                        Comparator.comparing((Device it) -> !it.isFirst())
+                                .thenComparing(Device::network))
+                .toList();
+    }
+
+    /// The options of `warren device add` that put a device on these networks.
+    public static String networkOptions(Stream<String> networks) {
+        return networks.map(it -> "--network " + ShellText.quote(it))
+                .collect(Collectors.joining(" "));
     }
 }

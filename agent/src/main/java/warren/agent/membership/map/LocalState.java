@@ -27,7 +27,8 @@ public record LocalState(
         AddressUse addresses,
         Vxlan vxlan,
         int linkMtu,
-        LocalNetworks networks) {
+        LocalNetworks networks,
+        Protections protections) {
     /// @param trusted the trusted subnets that this node is on
     /// @param inherited where the kernel sent VXLAN packets when this agent started
     public record Vxlan(List<IpPrefix> trusted, Map<NodeId, IpAddress> inherited) {
@@ -42,11 +43,20 @@ public record LocalState(
                     AddressUse.NONE,
                     Vxlan.NONE,
                     0,
-                    LocalNetworks.NONE);
+                    LocalNetworks.NONE,
+                    Protections.NONE);
 
     public LocalState withContainers(Collection<Container> next) {
+        List<Container> all = List.copyOf(next);
         return new LocalState(
-                List.copyOf(next), devices, exposed, addresses, vxlan, linkMtu, networks);
+                all,
+                devices,
+                exposed,
+                addresses,
+                vxlan,
+                linkMtu,
+                networks,
+                protections.next(networks.rules(), all));
     }
 
     /// Whether a container gets no routes, because another node keeps its address or another
@@ -59,11 +69,6 @@ public record LocalState(
     /// The devices without a conflict over their address or subnet. The others are disconnected.
     public List<Device> admittedDevices() {
         return devices.stream().filter(this::isAdmitted).toList();
-    }
-
-    /// A device on each of its networks.
-    public List<Device> placementsOf(Device device) {
-        return devices.stream().filter(it -> it.ownAddress().equals(device.ownAddress())).toList();
     }
 
     public boolean isAdmitted(Device device) {
@@ -80,7 +85,7 @@ public record LocalState(
     }
 
     public Protection protection(Container container) {
-        return networks.rules().protection(container);
+        return protections.of(container);
     }
 
     /// Whether [#restricted] may have elements. Cheaper than that method.
@@ -91,10 +96,10 @@ public record LocalState(
     }
 
     public List<Restricted> restricted() {
-        NetworkRules rules = networks.rules();
+
         return Stream.concat(
-                        containers.stream().map(it -> Restricted.of(it, rules)),
-                        devices.stream().map(it -> Restricted.of(it, rules)))
+                        containers.stream().map(it -> Restricted.of(it, protections)),
+                        devices.stream().map(it -> Restricted.of(it, protections)))
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -110,28 +115,47 @@ public record LocalState(
     }
 
     public LocalState withExposed(List<ExposedMachine> next) {
-        return new LocalState(containers, devices, next, addresses, vxlan, linkMtu, networks);
+        return new LocalState(
+                containers, devices, next, addresses, vxlan, linkMtu, networks, protections);
     }
 
     public LocalState withDevices(List<Device> next) {
         return new LocalState(
-                containers, List.copyOf(next), exposed, addresses, vxlan, linkMtu, networks);
+                containers,
+                List.copyOf(next),
+                exposed,
+                addresses,
+                vxlan,
+                linkMtu,
+                networks,
+                protections);
     }
 
     public LocalState withAddresses(AddressUse next) {
-        return new LocalState(containers, devices, exposed, next, vxlan, linkMtu, networks);
+        return new LocalState(
+                containers, devices, exposed, next, vxlan, linkMtu, networks, protections);
     }
 
     public LocalState withVxlan(List<IpPrefix> trusted, Map<NodeId, IpAddress> inherited) {
         var next = new Vxlan(List.copyOf(trusted), Map.copyOf(inherited));
-        return new LocalState(containers, devices, exposed, addresses, next, linkMtu, networks);
+        return new LocalState(
+                containers, devices, exposed, addresses, next, linkMtu, networks, protections);
     }
 
     public LocalState withLinkMtu(int next) {
-        return new LocalState(containers, devices, exposed, addresses, vxlan, next, networks);
+        return new LocalState(
+                containers, devices, exposed, addresses, vxlan, next, networks, protections);
     }
 
     public LocalState withNetworks(LocalNetworks next) {
-        return new LocalState(containers, devices, exposed, addresses, vxlan, linkMtu, next);
+        return new LocalState(
+                containers,
+                devices,
+                exposed,
+                addresses,
+                vxlan,
+                linkMtu,
+                next,
+                protections.next(next.rules(), containers));
     }
 }

@@ -166,10 +166,10 @@ public final class NetworkMap {
     public @Nullable Restricted restricted(IpAddress address) {
         Container container = container(address);
         if (container != null) {
-            return Restricted.of(container, local.networks().rules());
+            return Restricted.of(container, local.protections());
         }
         Device device = device(address);
-        return device == null ? null : Restricted.of(device, local.networks().rules());
+        return device == null ? null : Restricted.of(device, local.protections());
     }
 
     /// A container's IPv6 address ends with its IPv4 address. Null for any other IPv6 address.

@@ -28,14 +28,14 @@ public record Restricted(
         Protection protection,
         @Nullable AccessRule reach) {
     /// Null if nothing restricts the container.
-    static @Nullable Restricted of(Container container, NetworkRules rules) {
-        Protection protection = rules.protection(container);
+    static @Nullable Restricted of(Container container, Protections protections) {
+        Protection protection = protections.of(container);
         return protection.hasRules()
                 ? new Restricted(
                         container.title(),
                         container.address(),
                         container.name(),
-                        rules.networkName(container),
+                        protections.rules().networkName(container),
                         container.isUnnamed() ? null : container.names().project().name(),
                         protection,
                         null)
@@ -43,8 +43,8 @@ public record Restricted(
     }
 
     /// Null if nothing restricts the device.
-    static @Nullable Restricted of(Device device, NetworkRules rules) {
-        Protection protection = rules.protection(device);
+    static @Nullable Restricted of(Device device, Protections protections) {
+        Protection protection = protections.of(device);
         return protection.hasRules() || device.reach() != null
                 ? new Restricted(
                         device.name(),

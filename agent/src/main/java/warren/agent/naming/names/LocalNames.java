@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.kernel.NodeNetwork;
-import warren.agent.membership.map.NetworkRules;
+import warren.agent.membership.map.Protections;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.net.IpAddress;
@@ -50,7 +50,7 @@ record LocalNames(
             Collection<Container> attached,
             List<Device> admitted,
             @Nullable NamedAddress self,
-            NetworkRules rules,
+            Protections protections,
             OwnMarkers nextMarkers,
             long nowNanos) {
         Map<IpAddress, Container> byAddress = new HashMap<>();
@@ -61,7 +61,7 @@ record LocalNames(
         names.addAll(nextMarkers.adoptions());
         for (Container container : attached) {
             byAddress.put(container.address(), container);
-            boolean hasRules = rules.protection(container).hasRules();
+            boolean hasRules = protections.of(container).hasRules();
             if (hasRules) {
                 names.add(new NamedAddress(NameEncoding.PROTECTED, container.address()));
             }
@@ -102,7 +102,7 @@ record LocalNames(
         // Last, so that they are left out before containers if gossip cannot carry all names.
         names.addAll(DeviceMarker.encode(admitted.stream().map(Device::address).toList()));
         for (Device device : admitted) {
-            if (rules.protection(device).hasRules()) {
+            if (protections.of(device).hasRules()) {
                 names.add(new NamedAddress(NameEncoding.PROTECTED, device.address()));
             }
             names.add(new NamedAddress(NamedAddress.ofTitle(device.name()), device.address()));
@@ -138,21 +138,11 @@ record LocalNames(
     Scope scope(OverlayNetwork overlay, List<IpAddress> client) {
         Device device = devices.get(client.getFirst());
         if (device != null) {
-            return Scope.ofDevice(overlay, attachmentsOf(device));
+            return Scope.ofDevice(overlay, device.attachmentsIn(devices.values()));
         }
         return client.contains(NodeNetwork.GATEWAY_IPV4)
                 ? Scope.HOST
                 : Scope.of(overlay, client.stream().map(containers::get).filter(Objects::nonNull));
-    }
-
-    /// The device on each of its networks, starting with the network of its own address.
-    List<Device> attachmentsOf(Device device) {
-        return devices.values().stream()
-                .filter(it -> it.ownAddress().equals(device.ownAddress()))
-                .sorted(
-                        Comparator.comparing((Device it) -> !it.isFirst())
-                                .thenComparing(Device::network))
-                .toList();
     }
 
     /// The attachment from which a DNS client sends to another container; null if the client is not

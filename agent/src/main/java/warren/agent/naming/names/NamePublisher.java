@@ -18,7 +18,7 @@ import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.feature.Registry;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.map.NetworkMap;
-import warren.agent.membership.map.NetworkRules;
+import warren.agent.membership.map.Protections;
 import warren.agent.membership.member.NameReplica;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
@@ -47,7 +47,7 @@ public final class NamePublisher implements Feature {
     private record Source(
             List<Container> containers,
             List<Device> devices,
-            NetworkRules rules,
+            Protections protections,
             @Nullable NamedAddress self) {
         static Source of(NetworkMap map) {
             String name = NamedAddress.ofTitle(map.own().name());
@@ -55,7 +55,7 @@ public final class NamePublisher implements Feature {
             return new Source(
                     connected(map),
                     map.local().admittedDevices(),
-                    map.local().networks().rules(),
+                    map.local().protections(),
                     address != null && NamedAddress.isName(name)
                             ? new NamedAddress(name, address)
                             : null);
@@ -131,7 +131,7 @@ public final class NamePublisher implements Feature {
                         containers,
                         List.of(),
                         null,
-                        NetworkRules.NONE,
+                        Protections.NONE,
                         markers,
                         host.nanoTime());
     }
@@ -170,7 +170,7 @@ public final class NamePublisher implements Feature {
                         now.containers,
                         now.devices,
                         now.self,
-                        now.rules,
+                        now.protections,
                         markers,
                         host.nanoTime());
         source = now;

@@ -14,7 +14,7 @@ import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
-import warren.agent.membership.map.NetworkRules;
+import warren.agent.membership.map.Protections;
 import warren.cluster.node.NamedAddress;
 import warren.net.IpAddress;
 
@@ -25,7 +25,7 @@ final class LocalNamesTest {
                 List.of(healthy("web", "10.100.0.2"), healthy("db", "10.100.0.3"));
         LocalNames local =
                 LocalNames.NONE.next(
-                        null, containers, List.of(), null, NetworkRules.NONE, OwnMarkers.NONE, 0);
+                        null, containers, List.of(), null, Protections.NONE, OwnMarkers.NONE, 0);
         assertEquals(
                 List.of("web", "db", NameEncoding.HEALTHY, NameEncoding.HEALTHY),
                 local.published().stream().map(NamedAddress::name).toList());

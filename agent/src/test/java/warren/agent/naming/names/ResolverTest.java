@@ -39,7 +39,7 @@ import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.dns.DnsHeader;
 import warren.agent.machine.dns.DnsQuery;
 import warren.agent.membership.map.NetworkMap;
-import warren.agent.membership.map.NetworkRules;
+import warren.agent.membership.map.Protections;
 import warren.agent.membership.map.TestMaps;
 import warren.cluster.node.Claim;
 import warren.cluster.node.Member;
@@ -139,7 +139,7 @@ class ResolverTest implements Resolver.Directory {
                 here,
                 List.of(),
                 new NamedAddress("self", IpAddress.parse("10.100.0.1")),
-                NetworkRules.NONE,
+                Protections.NONE,
                 OwnMarkers.NONE,
                 0);
     }
@@ -154,7 +154,7 @@ class ResolverTest implements Resolver.Directory {
                         there,
                         List.of(),
                         new NamedAddress(peer.name(), IpAddress.parse("10.100.1.1")),
-                        NetworkRules.NONE,
+                        Protections.NONE,
                         new OwnMarkers(List.of(), List.of(), reserved, Map.of(), Set.of()),
                         0);
         NetworkMap map = TestMaps.of(self, member);
@@ -465,7 +465,7 @@ class ResolverTest implements Resolver.Directory {
                         stuck,
                         List.of(),
                         null,
-                        NetworkRules.NONE,
+                        Protections.NONE,
                         OwnMarkers.NONE,
                         0);
         assertEquals(2, first.published().size());
@@ -476,7 +476,7 @@ class ResolverTest implements Resolver.Directory {
                                 stuck,
                                 List.of(),
                                 null,
-                                NetworkRules.NONE,
+                                Protections.NONE,
                                 OwnMarkers.NONE,
                                 TimeUnit.MINUTES.toNanos(1))
                         .published());

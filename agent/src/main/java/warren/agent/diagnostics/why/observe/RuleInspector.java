@@ -145,7 +145,10 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
                 ? null
                 : CheckResult.failed(
                         PortInspector.ABOUT,
-                        ReachProblems.outOfReach(map.local().placementsOf(device), connection, now)
+                        ReachProblems.outOfReach(
+                                        device.attachmentsIn(map.local().devices()),
+                                        connection,
+                                        now)
                                 .on(map.own().name()));
     }
 }

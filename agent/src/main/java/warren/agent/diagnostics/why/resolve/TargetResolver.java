@@ -123,7 +123,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         NetworkMap now = map.get();
         Device device = now.device(address);
         if (device != null) {
-            return now.local().placementsOf(device).stream().map(Device::address);
+            return device.attachmentsIn(now.local().devices()).stream().map(Device::address);
         }
         Container container = now.container(address);
         return now.local().containers().stream()

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.membership.map;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.Protection;
+import warren.agent.machine.device.Device;
+
+/// The [Protection] of this node's containers and devices. Several steps of each pass need it, so
+/// it is derived only when a container or the rules change. Immutable.
+///
+/// @param derived by [Container#name]; empty while no network has rules
+@SuppressWarnings("ReferenceEquality") // containers and rules are replaced when they change
+public record Protections(NetworkRules rules, Map<String, Derived> derived) {
+    public static final Protections NONE = new Protections(NetworkRules.NONE, Map.of());
+
+    public record Derived(Container container, Protection protection) {}
+
+    Protections next(NetworkRules nextRules, List<Container> containers) {
+        if (nextRules.isEmpty()) {
+            return NONE;
+        }
+        Protections known = nextRules == rules ? this : new Protections(nextRules, Map.of());
+        Map<String, Derived> all = HashMap.newHashMap(containers.size());
+        containers.forEach(it -> all.put(it.name(), known.derive(it)));
+        return new Protections(nextRules, all);
+    }
+
+    private Derived derive(Container container) {
+        Derived known = derived.get(container.name());
+        return known != null && known.container == container
+                ? known
+                : new Derived(container, rules.protection(container));
+    }
+
+    public Protection of(Container container) {
+        return derive(container).protection;
+    }
+
+    public Protection of(Device device) {
+        return rules.protection(device);
+    }
+}
