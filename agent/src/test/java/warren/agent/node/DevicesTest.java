@@ -702,10 +702,13 @@ class DevicesTest {
     }
 
     @Test
-    void aLaterContainerWithItsNameIsReported() throws IOException {
-        api().call(Routes.ADD_DEVICE, named("third"));
+    void aLaterContainerTakesItsNameAndIsReported() throws IOException {
+        String device = api().call(Routes.ADD_DEVICE, named("third")).device().address();
         agents.join("third", db).attach();
         agents.pass(Duration.ofSeconds(15));
+
+        String answer = db.resolve("third");
+        assertTrue(answer.matches("[0-9.]+") && !answer.equals(device), answer);
 
         assertTrue(problems().contains("device third shares its name"), problems());
     }

@@ -3,8 +3,8 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.node.TextAssertions.assertContains;
+import static warren.agent.node.TextAssertions.assertRefused;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
@@ -13,12 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import warren.agent.engine.docker.MemoryDocker;
 import warren.agent.machine.container.ExposedMachine;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
@@ -28,7 +29,6 @@ import warren.control.ExposedRef;
 import warren.control.ExposedStatus;
 import warren.control.LeaveRequest;
 import warren.control.Outcome;
-import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.net.IpAddress;
 
@@ -49,14 +49,6 @@ final class ExposedMachinesTest {
 
     private void pass(int seconds) {
         agents.pass(Duration.ofSeconds(seconds));
-    }
-
-    private static void assertContains(String words, Object text) {
-        assertTrue(text.toString().contains(words), text::toString);
-    }
-
-    private static void assertRefused(String words, Executable action) {
-        assertContains(words, assertThrows(RefusedException.class, action).problem().line());
     }
 
     @CanIgnoreReturnValue
@@ -94,12 +86,30 @@ final class ExposedMachinesTest {
     }
 
     @Test
-    void statusReportsALaterContainerWithTheMachinesName() throws IOException {
-        add("nas", "192.168.9.20", "445");
+    void aLaterContainerDoesNotShareTheMachinesName() throws IOException {
+        MemoryContainer nas = nas();
         MemoryContainer.start(a, "nas", null, null);
         pass(15);
 
+        assertEquals(nas.address().toString(), a.resolve("nas"));
+        assertEquals(nas.address().toString(), b.resolve("nas"));
         assertContains("the exposed machine nas shares its name", b.status().problems());
+    }
+
+    @Test
+    void aComposeProjectKeepsItsOwnServiceWithTheMachinesName() throws IOException {
+        MemoryContainer nas = nas();
+        var host = new DockerHost(a);
+        try (MemoryDocker docker = host.docker) {
+            IpAddress own = host.up("shop-nas-1", false);
+            IpAddress web = host.up("shop-web-1", false);
+            IpAddress other = host.up("blog-web-1", false);
+            docker.pass(Duration.ofSeconds(1));
+            pass(15);
+
+            assertEquals(Set.of(own), host.resolve(web, "nas"));
+            assertEquals(Set.of(nas.address()), host.resolve(other, "nas"));
+        }
     }
 
     @Test

@@ -4,7 +4,6 @@ package warren.agent.naming.names;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,9 +43,6 @@ final class ContainerList {
     private final NameTable table;
     private final Map<ContainerNetwork, String> networkNames = new HashMap<>();
 
-    /// Those of the nodes that [#of] has visited.
-    private final Set<IpAddress> devices = new HashSet<>();
-
     ContainerList(NetworkMap map, NetworkTable networks, NameTable table) {
         this.table = table;
         this.map = map;
@@ -79,7 +75,6 @@ final class ContainerList {
                                             .toList())));
         }
 
-        devices.addAll(local.devices().keySet());
         for (Device device : local.devices().values()) { // as other nodes list them
             all.add(
                     entry(
@@ -94,9 +89,6 @@ final class ContainerList {
                                     List.of(NamedAddress.ofTitle(device.name())))));
         }
         for (Member peer : map.peers()) {
-            DeviceMarker.decode(published.getOrDefault(peer.id(), List.of())).stream()
-                    .filter(it -> peer.id().equals(map.owner(it)))
-                    .forEach(devices::add);
             for (var each :
                     PublishedContainer.decode(published.getOrDefault(peer.id(), List.of()))
                             .values()) {
@@ -202,15 +194,6 @@ final class ContainerList {
                                 names.getOrDefault(true, List.of()).stream())
                         .sorted()
                         .toList(),
-                kind(published));
-    }
-
-    private ClusterContainer.Kind kind(PublishedContainer published) {
-        if (devices.contains(published.address())) {
-            return ClusterContainer.Kind.DEVICE;
-        }
-        return published.isExposed()
-                ? ClusterContainer.Kind.EXPOSED
-                : ClusterContainer.Kind.CONTAINER;
+                table.kindOf(address));
     }
 }

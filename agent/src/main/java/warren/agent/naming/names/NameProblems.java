@@ -21,7 +21,8 @@ final class NameProblems {
     static Diagnosis sharedWithDevice(String device) {
         return ProblemCode.DUPLICATE_NAME
                 .of("device " + device + " shares its name with a container or device")
-                .because("DNS returns both addresses")
+                .because("the name leads to a container rather than to a device")
+                .because("an access rule that lists the name admits both")
                 .fix("remove the device, and add it under another name");
     }
 
@@ -31,7 +32,9 @@ final class NameProblems {
                         "the exposed machine "
                                 + machine
                                 + " shares its name with a container or device")
-                .because("DNS returns both addresses")
+                .because(
+                        "the name leads to the machine, except in a Compose project with a service of that name")
+                .because("an access rule that lists the name admits both")
                 .fix("rename the container, or expose the machine under another name");
     }
 

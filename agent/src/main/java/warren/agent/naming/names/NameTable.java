@@ -20,11 +20,12 @@ import warren.agent.machine.container.ServiceId;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.holder.Contest;
 import warren.agent.naming.holder.NameClaim;
-import warren.cluster.node.Capability;
+import warren.agent.naming.names.NodeNames.Entry;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.control.ClusterContainer;
 import warren.net.IpAddress;
 
 /// The names of all containers and nodes in the cluster, indexed so that a query visits only the
@@ -32,49 +33,7 @@ import warren.net.IpAddress;
 @SuppressWarnings("ReferenceEquality") // each input is replaced when it changes
 final class NameTable {
 
-    private record Entry(Node node, IpAddress address) {
-        ServiceId service() {
-            return node.serviceOf(address);
-        }
-    }
-
-    /// The names that one node publishes. A new object replaces it when they change.
-    private static final class Node {
-        final NodeId id;
-        final List<NamedAddress> published;
-
-        /// Decoded by the first query that needs them.
-        private @Nullable Map<IpAddress, PublishedContainer> containers;
-
-        private final Map<IpAddress, ServiceId> services = new HashMap<>();
-        private final Map<IpAddress, Map<String, ServiceId>> adoptions = new HashMap<>();
-
-        Node(NodeId id, List<NamedAddress> published) {
-            this.id = id;
-            this.published = published;
-        }
-
-        ServiceId serviceOf(IpAddress address) {
-            return services.computeIfAbsent(address, it -> at(it).service());
-        }
-
-        /// The service for which a container has a name.
-        ServiceId serviceOf(IpAddress address, String name) {
-            Map<String, ServiceId> adopted =
-                    adoptions.computeIfAbsent(address, it -> at(it).adoptedServices());
-            ServiceId found = adopted.isEmpty() ? null : adopted.get(NameClaim.key(name));
-            return found == null ? serviceOf(address) : found;
-        }
-
-        PublishedContainer at(IpAddress address) {
-            if (containers == null) {
-                containers = PublishedContainer.decode(published);
-            }
-            return containers.getOrDefault(address, new PublishedContainer(address, List.of()));
-        }
-    }
-
-    private final Map<NodeId, Node> nodes = new HashMap<>();
+    private final Map<NodeId, NodeNames> nodes = new HashMap<>();
 
     /// By [NameEncoding#key].
     private final Map<String, List<Entry>> index = new HashMap<>();
@@ -142,12 +101,12 @@ final class NameTable {
     }
 
     private void set(NodeId id, List<NamedAddress> published) {
-        Node old = nodes.get(id);
+        NodeNames old = nodes.get(id);
         if (old != null && old.published.equals(published)) {
             return;
         }
         remove(id);
-        Node node = new Node(id, published);
+        NodeNames node = new NodeNames(id, published);
         nodes.put(id, node);
         claims.add(id, published);
         for (NamedAddress name : published) {
@@ -164,14 +123,14 @@ final class NameTable {
     }
 
     private void remove(NodeId id) {
-        Node node = nodes.remove(id);
+        NodeNames node = nodes.remove(id);
         if (node == null) {
             return;
         }
         claims.remove(id, node.published);
         for (String key : node.published.stream().map(NamedAddress::name).distinct().toList()) {
             List<Entry> entries = index.get(key);
-            if (entries != null && entries.removeIf(it -> it.node == node) && entries.isEmpty()) {
+            if (entries != null && entries.removeIf(it -> it.node() == node) && entries.isEmpty()) {
                 index.remove(key);
                 dotted.remove(key);
             }
@@ -199,7 +158,7 @@ final class NameTable {
             String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
         List<Entry> sorted = new ArrayList<>(entries(NameEncoding.key(name)));
         sorted.sort(
-                Comparator.comparing((Entry it) -> !isLocal(it)).thenComparing(it -> it.node.id));
+                Comparator.comparing((Entry it) -> !isLocal(it)).thenComparing(it -> it.node().id));
         return Selection.BEST.select(toReplicas(sorted, name, networks, withNodes), null);
     }
 
@@ -217,49 +176,15 @@ final class NameTable {
         String project = client.names().project().name();
         ServiceId own =
                 hasService(project, name) ? ServiceId.hashed(project, name) : ServiceId.NONE;
-        entries = ofHolders(entries, name, project, own);
-        if (own.equals(ServiceId.NONE)) {
-            return toReplicas(entries, name, client.matches(), withNodes);
-        }
         return toReplicas(
-                entries.stream().filter(it -> !own.isNamesakeOf(it.service())).toList(),
+                owners().select(entries, name, project, own),
                 name,
                 client.matches(),
-                false);
+                withNodes && own.equals(ServiceId.NONE));
     }
 
-    /// Leaves out the containers whose claim to the name has lost, or holds only for another
-    /// project.
-    private List<Entry> ofHolders(List<Entry> entries, String name, String project, ServiceId own) {
-        Map<Integer, Contest> contests = claims.contests(name);
-        if (contests.isEmpty()) {
-            return entries;
-        }
-        List<Entry> kept = new ArrayList<>(entries);
-        contests.forEach(
-                (network, contest) -> {
-                    List<Contest.Entry> holders =
-                            contest.holdersFor(
-                                    project.isEmpty() ? "" : ServiceId.hash(project), own);
-                    kept.removeIf(
-                            it ->
-                                    networkOf(it) == network
-                                            && !contest.leadsTo(
-                                                    it.node.id,
-                                                    it.node.serviceOf(it.address, name),
-                                                    makesClaims(it.node.id),
-                                                    holders));
-                });
-        return kept;
-    }
-
-    private int networkOf(Entry entry) {
-        return map.cluster().network().around(entry.address).number();
-    }
-
-    private boolean makesClaims(NodeId node) {
-        Member member = map.member(node);
-        return member == null || member.record().supports(Capability.NAME_CLAIMS);
+    private NameOwners owners() {
+        return new NameOwners(map, claims);
     }
 
     private List<Entry> withWithheld(String key) {
@@ -280,24 +205,19 @@ final class NameTable {
 
     /// Whether a container still publishes a name that another set of data has won.
     synchronized boolean isSuperseded(String name, IpAddress address) {
-        Contest contest =
-                claims.contests(name).get(map.cluster().network().around(address).number());
-        Node owner = ownerOf(address);
-        return contest != null
-                && owner != null
-                && !contest.leadsTo(
-                        owner.id,
-                        owner.serviceOf(address, name),
-                        makesClaims(owner.id),
-                        contest.holders());
+        NodeNames owner = ownerOf(address);
+        return owner != null && owners().isSuperseded(new Entry(owner, address), name);
     }
 
     /// See [ClusterClaims#olderNodes].
     synchronized List<NodeId> olderNodes(String name, int network, ServiceId scope) {
         return entries(NameEncoding.key(name)).stream()
-                .filter(it -> !makesClaims(it.node.id) && counts(it, on -> on.number() == network))
+                .filter(
+                        it ->
+                                !owners().makesClaims(it.node().id)
+                                        && counts(it, on -> on.number() == network))
                 .filter(it -> !isNode(it, name) && !scope.isNamesakeOf(it.service()))
-                .map(it -> it.node.id)
+                .map(it -> it.node().id)
                 .distinct()
                 .toList();
     }
@@ -307,7 +227,7 @@ final class NameTable {
             String name, Predicate<ContainerNetwork> networks) {
         return entries(NameEncoding.withheld(NameEncoding.key(name))).stream()
                 .filter(it -> counts(it, networks))
-                .map(it -> it.node.at(it.address))
+                .map(it -> it.node().at(it.address()))
                 .toList();
     }
 
@@ -323,10 +243,10 @@ final class NameTable {
             }
             boolean isNode = isNode(entry, name);
             if (withNodes || !isNode) {
-                Readiness state = entry.node.at(entry.address).readiness();
-                Rank node = Rank.on(map, entry.node.id);
+                Readiness state = entry.node().at(entry.address()).readiness();
+                Rank node = Rank.on(map, entry.node().id);
                 Rank rank = isNode ? node.atBest(Rank.NODE) : node.with(state);
-                replicas.add(new Replica(entry.address, rank, state, isLocal(entry)));
+                replicas.add(new Replica(entry.address(), rank, state, isLocal(entry)));
             }
         }
         return replicas;
@@ -342,17 +262,18 @@ final class NameTable {
     }
 
     private boolean isLocal(Entry entry) {
-        return entry.node.id.equals(map.own().id());
+        return entry.node().id.equals(map.own().id());
     }
 
     private boolean isNode(Entry entry, String name) {
-        String node = isLocal(entry) ? map.own().name() : map.name(entry.node.id);
-        return NamedAddress.ofTitle(node).equals(name) && entry.node.at(entry.address).isNode(node);
+        String node = isLocal(entry) ? map.own().name() : map.name(entry.node().id);
+        return NamedAddress.ofTitle(node).equals(name)
+                && entry.node().at(entry.address()).isNode(node);
     }
 
     private boolean counts(Entry entry, Predicate<ContainerNetwork> networks) {
-        return (isLocal(entry) || entry.node.id.equals(map.owner(entry.address)))
-                && networks.test(map.cluster().network().around(entry.address));
+        return (isLocal(entry) || entry.node().id.equals(map.owner(entry.address())))
+                && networks.test(map.cluster().network().around(entry.address()));
     }
 
     /// Whether any container has an access rule.
@@ -361,7 +282,8 @@ final class NameTable {
     }
 
     synchronized boolean hasRule(IpAddress address) {
-        return entries(NameEncoding.PROTECTED).stream().anyMatch(it -> it.address.equals(address));
+        return entries(NameEncoding.PROTECTED).stream()
+                .anyMatch(it -> it.address().equals(address));
     }
 
     synchronized boolean hasIpv6(IpAddress address) {
@@ -377,11 +299,16 @@ final class NameTable {
                 break;
             }
             if (entries(key).stream()
-                    .anyMatch(it -> counts(it, networks) && addresses.test(it.address))) {
+                    .anyMatch(it -> counts(it, networks) && addresses.test(it.address()))) {
                 return true;
             }
         }
         return false;
+    }
+
+    synchronized ClusterContainer.Kind kindOf(IpAddress address) {
+        NodeNames owner = ownerOf(address);
+        return owner == null ? ClusterContainer.Kind.CONTAINER : owner.kindOf(address);
     }
 
     synchronized boolean hasShortId(IpAddress address) {
@@ -395,7 +322,7 @@ final class NameTable {
 
     /// Whether the container with this address belongs to a Compose project other than this one.
     synchronized boolean isInOtherProject(IpAddress address, String project) {
-        Node owner = ownerOf(address);
+        NodeNames owner = ownerOf(address);
         String theirs = owner == null ? "" : owner.serviceOf(address).project();
         return !project.isEmpty() && !theirs.isEmpty() && !theirs.equals(ServiceId.hash(project));
     }
@@ -411,7 +338,7 @@ final class NameTable {
 
     /// See [ServiceDirectory#serviceOf].
     synchronized @Nullable ServiceId serviceOf(NamedAddress client) {
-        Node owner = ownerOf(client.address());
+        NodeNames owner = ownerOf(client.address());
         return owner != null && owner.at(client.address()).has(client.name())
                 ? owner.serviceOf(client.address())
                 : null;
@@ -439,23 +366,23 @@ final class NameTable {
 
     /// Whether a running container on a node has the name.
     synchronized boolean isPublishedBy(NodeId node, String name) {
-        return entries(NameEncoding.key(name)).stream().anyMatch(it -> it.node.id.equals(node));
+        return entries(NameEncoding.key(name)).stream().anyMatch(it -> it.node().id.equals(node));
     }
 
     /// What the owner of this address publishes for it.
     private PublishedContainer at(IpAddress address) {
-        Node owner = ownerOf(address);
+        NodeNames owner = ownerOf(address);
         return owner == null ? new PublishedContainer(address, List.of()) : owner.at(address);
     }
 
-    private @Nullable Node ownerOf(IpAddress address) {
+    private @Nullable NodeNames ownerOf(IpAddress address) {
         return nodes.get(Objects.requireNonNullElse(map.owner(address), map.own().id()));
     }
 
     /// The containers on these networks whose names are about to arrive.
     synchronized Set<IpAddress> starting(Predicate<ContainerNetwork> networks) {
         return entries(NameEncoding.STARTING).stream()
-                .filter(it -> map.agentAnswers(it.node.id) && counts(it, networks))
+                .filter(it -> map.agentAnswers(it.node().id) && counts(it, networks))
                 .map(Entry::address)
                 .collect(Collectors.toSet());
     }

@@ -188,7 +188,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
             if (device == null || device.reach() == null) {
                 return scope;
             }
-            List<Device> attachments = local.attachmentsOf(device);
+            List<Device> attachments = device.attachmentsIn(local.devices().values());
             return scope.limitedTo(
                     address -> attachments.stream().anyMatch(it -> reach.test(it, address)));
         }
@@ -265,8 +265,8 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return directory.table().all(NameEncoding.PROTECTED, _ -> true);
     }
 
-    public boolean isExposed(IpAddress address) {
-        return directory.table().all(NameEncoding.EXPOSED, _ -> true).contains(address);
+    public ClusterContainer.Kind kindOf(IpAddress address) {
+        return directory.table().kindOf(address);
     }
 
     /// Whether the container with this address has a short ID as one of its names.
@@ -301,7 +301,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
 
     /// The name for which a container on this node has a stable address; null if there is none.
     public @Nullable String stableName(IpAddress address) {
-        String service = stable.givenName(address);
+        String service = stable.given().nameOf(address);
         return service == null ? null : service + StableResolver.SUFFIX;
     }
 
@@ -316,7 +316,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     /// Null unless the name is `NAME.vip.warren.internal`, and the container has looked it up.
     public @Nullable IpAddress stableAddress(Container client, String name) {
         String service = stableService(name);
-        return service == null ? null : stable.givenAddress(client, service);
+        return service == null ? null : stable.given().addressOf(client, service);
     }
 
     /// Whether a container, device or node on that network has the name.

@@ -11,6 +11,7 @@ import warren.agent.diagnostics.why.resolve.TargetResolver;
 import warren.agent.machine.container.Ports;
 import warren.cluster.node.Member;
 import warren.control.CheckLine;
+import warren.control.ClusterContainer;
 import warren.control.Diagnosis;
 import warren.control.PortReport;
 import warren.net.IpAddress;
@@ -71,7 +72,8 @@ public record PortChecks(TargetResolver targets, DiagnosticClient client, PortIn
     }
 
     private boolean isExposed(Connection connection) {
-        return connection.address().isV4() && targets.names().isExposed(connection.address());
+        return connection.address().isV4()
+                && targets.names().kindOf(connection.address()) == ClusterContainer.Kind.EXPOSED;
     }
 
     public State check(Connection connection) {

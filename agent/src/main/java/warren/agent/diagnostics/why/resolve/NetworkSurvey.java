@@ -95,10 +95,7 @@ public record NetworkSurvey(TargetResolver targets) {
 
     private Kind kindOf(List<IpAddress> addresses) {
         Set<ClusterContainer.Kind> listed =
-                targets.names().containers().stream()
-                        .filter(it -> addresses.contains(IpAddress.parse(it.address())))
-                        .map(ClusterContainer::kind)
-                        .collect(toSet());
+                addresses.stream().map(targets.names()::kindOf).collect(toSet());
         if (listed.contains(ClusterContainer.Kind.DEVICE)) {
             return Kind.DEVICE;
         }
