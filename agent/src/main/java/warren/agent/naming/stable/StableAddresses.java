@@ -56,6 +56,7 @@ public final class StableAddresses implements AutoCloseable {
     private final Services services;
     private final AddressTranslator translator;
     private final StableFile file;
+    private final GivenAddresses given;
     private final Loop loop;
     private final long startNanos;
     private final AtomicBoolean started = new AtomicBoolean();
@@ -68,9 +69,6 @@ public final class StableAddresses implements AutoCloseable {
 
     /// The clients whose rules may have to change, in the order in which they are served.
     private final SequencedSet<StableClient> waiting = new LinkedHashSet<>();
-
-    /// By each address of a client.
-    private volatile Map<IpAddress, StableClient.Known> known = Map.of();
 
     /// The clients that have been given a known address since the last run.
     private final Set<StableClient> answered = ConcurrentHashMap.newKeySet();
@@ -87,6 +85,7 @@ public final class StableAddresses implements AutoCloseable {
         this.services = services;
         this.translator = host.openTranslator();
         this.file = new StableFile(RuntimeBackup.in(runDirectory).directory());
+        this.given = new GivenAddresses(map, file);
         this.startNanos = host.nanoTime();
         this.lastRunNanos = startNanos;
         this.publishedNanos = startNanos;
@@ -115,8 +114,8 @@ public final class StableAddresses implements AutoCloseable {
     ///
     /// @param client the addresses of all attachments in one namespace
     public CompletableFuture<IpAddress> addressOf(List<IpAddress> client, String name) {
-        StableClient.Known entry = client.isEmpty() ? null : known.get(client.getFirst());
-        IpAddress address = entry == null || !isCurrent(entry) ? null : entry.addresses().get(name);
+        StableClient.Known entry = given.of(client);
+        IpAddress address = entry == null ? null : entry.addresses().get(name);
         if (entry != null && address != null) {
             if (answered.add(entry.client())) {
                 runSoon();
@@ -130,11 +129,6 @@ public final class StableAddresses implements AutoCloseable {
         return query.result;
     }
 
-    /// A container that is attached again is another object, even if nothing else differs.
-    private boolean isCurrent(StableClient.Known entry) {
-        return entry.attachments().stream().allMatch(it -> map.get().container(it.address()) == it);
-    }
-
     /// Call it when names or containers have changed. Does not block.
     public void wake() {
         if (started.get() && !outdated.getAndSet(true)) {
@@ -146,24 +140,8 @@ public final class StableAddresses implements AutoCloseable {
         loop.offer(() -> loop.dueBy(host.nanoTime()));
     }
 
-    /// The service for which any container has been given this address; null if there is none.
-    public @Nullable String givenName(IpAddress address) {
-        return file.entries().stream()
-                .flatMap(it -> it.names().entrySet().stream())
-                .filter(it -> it.getValue().address().equals(address))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /// Null unless the container has asked for this service.
-    public @Nullable IpAddress givenAddress(Container client, String name) {
-        return file.entries().stream()
-                .filter(it -> it.paths().contains(client.netns()))
-                .flatMap(it -> Stream.ofNullable(it.names().get(name)))
-                .map(StableFile.Rule::address)
-                .findFirst()
-                .orElse(null);
+    public GivenAddresses given() {
+        return given;
     }
 
     public List<Diagnosis> problems() {
@@ -187,7 +165,7 @@ public final class StableAddresses implements AutoCloseable {
             if (unpublished && (waiting.isEmpty() || !asked.isEmpty() || isLate)) {
                 unpublished = false;
                 publishedNanos = nowNanos;
-                publish();
+                given.publish(clients.keySet());
             }
             file.flush(nowNanos);
         } finally {
@@ -198,16 +176,6 @@ public final class StableAddresses implements AutoCloseable {
             return host.nanoTime();
         }
         return host.nanoTime() + (clients.isEmpty() ? IDLE_NANOS : POLL_NANOS);
-    }
-
-    private void publish() {
-        file.set(clients.keySet().stream().flatMap(it -> Stream.ofNullable(it.entry())).toList());
-        Map<IpAddress, StableClient.Known> all = new HashMap<>();
-        for (StableClient client : clients.keySet()) {
-            StableClient.Known entry = client.known();
-            client.ownAddresses().forEach(it -> all.put(it, entry));
-        }
-        known = all;
     }
 
     /// Whether the agent has started so recently that it needs a [CatchUp].
