@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cli;
 
+import java.io.File;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,7 +113,7 @@ final class Arguments {
     /// @param count of the operands, including the action
     void requireOnly(int count, Option... allowed) throws UsageException {
         if (operands.size() > count) {
-            throw new UsageException("too many arguments for " + operand(0));
+            throw new UsageException("too many arguments for " + operand(0) + expansionHint());
         }
         for (Option option : subcommand.options()) {
             if (has(option) && !List.of(allowed).contains(option)) {
@@ -169,12 +170,19 @@ final class Arguments {
                     "too many arguments: "
                             + subcommand.name()
                             + " takes "
-                            + subcommand.operands().size());
+                            + subcommand.operands().size()
+                            + expansionHint());
         }
         for (Option option : subcommand.options()) {
             if (option.required() && !has(option)) {
                 throw new UsageException("missing " + option.synopsis());
             }
         }
+    }
+
+    private String expansionHint() {
+        return operands.stream().filter(it -> new File(it).exists()).count() > 1
+                ? "; if you typed *, put it in quotes, because the shell replaces it with file names"
+                : "";
     }
 }

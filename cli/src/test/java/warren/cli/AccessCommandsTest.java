@@ -47,6 +47,13 @@ final class AccessCommandsTest {
                 err::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"access set pom.xml src none", "access remove pom.xml src"})
+    void anExpandedStarGetsAHint(String line) {
+        assertEquals(2, warren(line));
+        assertTrue(err.toString(UTF_8).contains("if you typed *"), err::toString);
+    }
+
     /// An agent of version 0.3.0 would ignore the limits on the ordinary route.
     @ParameterizedTest
     @ValueSource(strings = {"--reach wiki:80", "--network a --network b"})
