@@ -4,8 +4,9 @@ package warren.agent.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.node.TextAssertions.assertContains;
+import static warren.agent.node.TextAssertions.assertRefused;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.NftRuleset;
@@ -29,7 +29,6 @@ import warren.control.ContainerRule;
 import warren.control.DeviceRequest;
 import warren.control.Explanation;
 import warren.control.NodeRequest;
-import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.control.TrustRequest;
 import warren.control.WhyRequest;
@@ -60,14 +59,6 @@ class AccessRulesTest {
 
     private void pass(int seconds) {
         agents.pass(Duration.ofSeconds(seconds));
-    }
-
-    private static void assertContains(String words, Object text) {
-        assertTrue(text.toString().contains(words), text::toString);
-    }
-
-    private static void assertRefused(String words, Executable action) {
-        assertContains(words, assertThrows(RefusedException.class, action).getMessage());
     }
 
     private MemoryContainer reuse(Agent on) throws IOException {

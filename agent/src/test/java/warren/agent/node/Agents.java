@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +43,11 @@ import warren.agent.machine.host.MemoryNetwork;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.naming.names.Dns;
 import warren.cluster.join.JoinToken;
+import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeContent;
+import warren.cluster.node.NodeRecord;
 import warren.control.AttachRequest;
 import warren.control.Diagnosis;
 import warren.control.InitRequest;
@@ -251,6 +255,20 @@ final class Agents implements AutoCloseable {
             this.daemon = newDaemon();
             all.add(this);
             daemon.start();
+        }
+
+        /// Turns this node off, and shows another node a record of an older version in its place.
+        void rollBack(Capability newest, Agent observer) throws IOException {
+            SavedNode saved = saved();
+            powerOff();
+            NodeContent content = saved.own().content();
+            NodeRecord record =
+                    NodeRecord.sign(
+                            content.withSequence(content.sequence() + 100),
+                            EnumSet.range(Capability.NAME_PUSH, newest),
+                            saved.identity(),
+                            saved.cluster().id());
+            observer.components().gossip.learn(record);
         }
 
         private Daemon newDaemon() {

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.node.TextAssertions.assertRefused;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.cluster.node.FastCurves;
 import warren.control.AttachRequest;
@@ -26,7 +25,6 @@ import warren.control.DetachRequest;
 import warren.control.DeviceRequest;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
-import warren.control.RefusedException;
 import warren.control.Routes;
 
 /// Named networks with whole agents in memory, without Docker.
@@ -56,11 +54,6 @@ final class NamedNetworksTest {
 
     private static Daemon on(Agents.Agent agent) throws IOException {
         return agent.daemon();
-    }
-
-    private static void assertRefused(String reason, Executable call) {
-        String message = String.valueOf(assertThrows(RefusedException.class, call).getMessage());
-        assertTrue(message.contains(reason), message);
     }
 
     @Test

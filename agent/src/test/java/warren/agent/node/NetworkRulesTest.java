@@ -3,8 +3,9 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.node.TextAssertions.assertContains;
+import static warren.agent.node.TextAssertions.assertRefused;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +25,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import warren.agent.base.store.SavedNode;
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
@@ -40,14 +38,11 @@ import warren.agent.node.Agents.Agent;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Capability;
 import warren.cluster.node.FastCurves;
-import warren.cluster.node.NodeContent;
-import warren.cluster.node.NodeRecord;
 import warren.control.AccessChange;
 import warren.control.AccessRequest;
 import warren.control.NetworkRequest;
 import warren.control.NetworkRule;
 import warren.control.NodeRef;
-import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.control.WhyRequest;
 import warren.net.IpAddress;
@@ -75,14 +70,6 @@ final class NetworkRulesTest {
 
     private void pass(int seconds) {
         agents.pass(Duration.ofSeconds(seconds));
-    }
-
-    private static void assertContains(String words, Object text) {
-        assertTrue(text.toString().contains(words), text::toString);
-    }
-
-    private static void assertRefused(String words, Executable action) {
-        assertContains(words, assertThrows(RefusedException.class, action).problem().line());
     }
 
     @CanIgnoreReturnValue
@@ -227,17 +214,7 @@ final class NetworkRulesTest {
     @Test
     void aMemberThatCannotEnforceRulesIsNamed() throws IOException {
         set("db", "web");
-        SavedNode saved = b.saved();
-        b.powerOff();
-        NodeContent content = saved.own().content();
-        a.components()
-                .gossip
-                .learn(
-                        NodeRecord.sign(
-                                content.withSequence(content.sequence() + 100),
-                                EnumSet.range(Capability.NAME_PUSH, Capability.CONNECTION_TESTS),
-                                saved.identity(),
-                                saved.cluster().id()));
+        b.rollBack(Capability.CONNECTION_TESTS, a);
         pass(1);
 
         assertRefused("do not protect the containers on b", () -> set("job", "none"));
@@ -260,6 +237,14 @@ final class NetworkRulesTest {
                         "nothing on network warren is named bd yet",
                         "nothing on network warren is named vault yet; that name exists on network back"),
                 set("bd", "vault, web").warnings());
+
+        MemoryContainer.start(a, "vault", null, null);
+        assertEquals(
+                List.of("vault is also on network warren, where this rule does not apply"),
+                a.daemon()
+                        .call(Routes.SET_ACCESS, new AccessRequest("vault", "none", "back"))
+                        .get()
+                        .warnings());
     }
 
     @Test

@@ -6,16 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.base.problem.ProblemCode;
-import warren.agent.base.store.SavedNode;
 import warren.cluster.node.Capability;
 import warren.cluster.node.FastCurves;
-import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.control.Diagnosis;
 import warren.control.NodeRef;
@@ -33,17 +30,7 @@ final class OldMemberTest {
             agents.pass(Duration.ofSeconds(10));
             assertEquals(List.of(), mismatches(a));
 
-            SavedNode saved = old.saved();
-            old.powerOff();
-            NodeContent content = saved.own().content();
-            a.components()
-                    .gossip
-                    .learn(
-                            NodeRecord.sign(
-                                    content.withSequence(content.sequence() + 100),
-                                    EnumSet.range(Capability.NAME_PUSH, Capability.EXPIRY),
-                                    saved.identity(),
-                                    saved.cluster().id()));
+            old.rollBack(Capability.EXPIRY, a);
             agents.pass(Duration.ofMinutes(1));
             assertEquals(List.of("old runs Warren " + NodeRecord.currentVersion()), mismatches(a));
             assertEquals(

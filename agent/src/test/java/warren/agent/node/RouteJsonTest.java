@@ -149,6 +149,7 @@ final class RouteJsonTest {
             post(a, "access/" + action, "{'name':'db'}");
             post(a, "exposed/" + action, "{'name':'nas'}");
         }
+        post(a, "access/remove", "{'name':'nobody'}");
         post(a, "devices/remove", "{'name':'guest'}");
     }
 

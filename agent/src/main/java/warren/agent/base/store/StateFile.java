@@ -134,6 +134,15 @@ public final class StateFile<T> {
         }
     }
 
+    /// @throws IllegalArgumentException unless the field is a string
+    public static String text(JsonNode tree, String field) {
+        if (!tree.path(field).isString()) {
+            throw new IllegalArgumentException(
+                    "the field " + field + " is missing or not a string");
+        }
+        return tree.path(field).stringValue();
+    }
+
     /// The parser of a text file whose lines each have a key, a space and a value.
     public static <K, V> Map<K, V> parseLines(
             byte[] file, Function<String, K> key, Function<String, V> value) {

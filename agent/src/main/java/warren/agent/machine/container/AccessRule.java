@@ -173,6 +173,11 @@ public record AccessRule(List<Entry> entries) {
         return rule == null || rule.entries.equals(List.of(new Entry(ANYONE, Ports.ALL)));
     }
 
+    /// The rule without spaces, for a command line.
+    public String compactText() {
+        return toString().replace(" ", "");
+    }
+
     /// The normal form, which [#parse] reads.
     @Override
     public String toString() {

@@ -576,6 +576,7 @@ public final class Containers {
         Set<String> links = Set.copyOf(present);
         List<Container> gone = new ArrayList<>();
         for (Container container : attached.values()) {
+            // The list saves asking the kernel about each Docker container.
             boolean hasLink = container.isDocker() && links.contains(container.hostInterface());
             if (!hasLink && !attacher.isAlive(container)) {
                 LOG.log(Level.INFO, "container is gone name={0}", container.name());

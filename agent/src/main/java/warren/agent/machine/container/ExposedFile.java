@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.container;
 
+import static warren.agent.base.store.StateFile.text;
+
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -52,10 +54,6 @@ public final class ExposedFile {
             throw new IllegalArgumentException("a machine has an invalid name or address");
         }
         return machine;
-    }
-
-    private static String text(JsonNode tree, String field) {
-        return tree.required(field).stringValue("");
     }
 
     static byte[] encode(List<ExposedMachine> machines) {

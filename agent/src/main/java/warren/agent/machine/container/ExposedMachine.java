@@ -57,9 +57,7 @@ public record ExposedMachine(
 
     /// As [#parsePorts] reads them.
     public String portsText() {
-        return ports.stream()
-                .map(it -> it.toString().substring(1))
-                .collect(Collectors.joining(","));
+        return ports.stream().map(Ports::rangeText).collect(Collectors.joining(","));
     }
 
     /// @param text such as `445, 8000-8010, 53/udp`

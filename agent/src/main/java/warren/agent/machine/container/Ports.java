@@ -69,6 +69,11 @@ public record Ports(List<Protocol> protocols, int first, int last) {
                 .toList();
     }
 
+    /// As in `8000-8010/tcp`. Only for ports that have numbers.
+    public String rangeText() {
+        return toString().substring(1);
+    }
+
     /// As [#parse] reads it.
     @Override
     public String toString() {

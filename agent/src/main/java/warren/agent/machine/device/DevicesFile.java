@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.device;
 
+import static warren.agent.base.store.StateFile.text;
+
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -94,14 +96,6 @@ record DevicesFile(String node, PrivateKey key, List<Device> devices) {
         Instant time = Instant.parse(text);
         return Instant.ofEpochSecond(
                 Math.clamp(time.getEpochSecond(), 0, Long.MAX_VALUE / 1_000_000_000));
-    }
-
-    private static String text(JsonNode tree, String field) {
-        if (!tree.path(field).isString()) {
-            throw new IllegalArgumentException(
-                    "the field " + field + " is missing or not a string");
-        }
-        return tree.path(field).stringValue();
     }
 
     private static void requireDistinct(

@@ -3,6 +3,8 @@ package warren.agent.membership.feature;
 
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.host.Loop;
 import warren.control.Diagnosis;
 
@@ -30,4 +32,13 @@ public interface ReconcileLoop {
 
     /// The problems of the last pass, or that the tunnel is still starting.
     List<Diagnosis> problems();
+
+    /// Why something that the last pass has added gets no traffic; null if it does.
+    ///
+    /// @param own the problem of the step that adds it; null if that step has none
+    default @Nullable Diagnosis obstacle(@Nullable Diagnosis own) {
+        return own != null
+                ? own
+                : problems().stream().filter(ProblemCode::stopsNewTraffic).findFirst().orElse(null);
+    }
 }

@@ -15,6 +15,7 @@ import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.OverlayNetwork;
+import warren.control.ClusterContainer;
 import warren.control.Diagnosis;
 import warren.control.RefusedException;
 import warren.control.text.NameList;
@@ -28,6 +29,17 @@ public record NetworkChoice(NodeCore core, Names names) {
     /// Waits for the first sync after a start, which brings other nodes' networks and names.
     public void awaitFirstSync() {
         core.host().await(core.gossip().names()::isCurrent, POLL_NANOS, CATCH_UP_NANOS);
+    }
+
+    /// The containers, devices and exposed machines of other nodes that have this name.
+    public List<ClusterContainer> onOtherNodes(String name) {
+        awaitFirstSync();
+        return names.containers().stream()
+                .filter(
+                        it ->
+                                it.name().equalsIgnoreCase(name)
+                                        && !it.nodeId().equals(core.self().toString()))
+                .toList();
     }
 
     /// @param text a network's name or subnet; null for the default network

@@ -94,25 +94,20 @@ public record NetworkRuleFeature(
             throw cannotEnforce(unable).refusal();
         }
         List<NodeRef> unconfirmed = write(title, name, rule.toString());
-        List<String> warnings =
-                new ArrayList<>(isDefault ? List.of() : warnings(name, network, request));
+        List<String> warnings = new ArrayList<>(isDefault ? List.of() : warnings(name, network));
         warnings.addAll(choice.warnings(rule, List.of(network)));
         return new Outcome<>(
                 new AccessChange(describe(title, name, rule.toString()), unconfirmed, warnings),
                 !(before instanceof Rule old && old.allow().equals(rule.toString())));
     }
 
-    private List<String> warnings(String name, ContainerNetwork network, AccessRequest request) {
+    private List<String> warnings(String name, ContainerNetwork network) {
         String absence = choice.absence(name, List.of(network));
         if (absence != null) {
             return List.of(absence);
         }
         return choice.otherNetworksWith(name, List.of(network)).stream()
-                .filter(
-                        it ->
-                                request.network() == null
-                                        && !(replica().table().get(Rule.key(it, name))
-                                                instanceof Rule))
+                .filter(it -> !(replica().table().get(Rule.key(it, name)) instanceof Rule))
                 .map(
                         it ->
                                 "%s is also on network %s, where this rule does not apply"

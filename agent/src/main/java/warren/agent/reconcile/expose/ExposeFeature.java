@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.AddressPool;
 import warren.agent.machine.container.Container;
@@ -132,12 +131,7 @@ public record ExposeFeature(
     private void connect(ExposedMachine machine) throws IOException {
         step.add(machine);
         reconciler.passNow();
-        Diagnosis problem =
-                Stream.concat(
-                                Stream.ofNullable(step.failure(machine.name())),
-                                reconciler.problems().stream().filter(ProblemCode::stopsNewTraffic))
-                        .findFirst()
-                        .orElse(null);
+        Diagnosis problem = reconciler.obstacle(step.failure(machine.name()));
         if (problem != null) {
             throw RefusedException.of("cannot expose the machine: " + problem.cause(), null);
         }
@@ -186,10 +180,8 @@ public record ExposeFeature(
             disconnect(machine.name());
             return Outcome.changed(status(machine, List.of()));
         }
-        choice.awaitFirstSync();
-        for (ClusterContainer listed : choice.names().containers()) {
-            if (listed.kind() == ClusterContainer.Kind.EXPOSED
-                    && listed.name().equalsIgnoreCase(request.name())) {
+        for (ClusterContainer listed : choice.onOtherNodes(request.name())) {
+            if (listed.kind() == ClusterContainer.Kind.EXPOSED) {
                 throw RefusedException.of(
                         "node %s exposes %s".formatted(listed.node(), listed.name()),
                         "run the command there");

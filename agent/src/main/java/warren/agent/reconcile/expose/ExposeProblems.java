@@ -32,7 +32,7 @@ public final class ExposeProblems {
 
     /// @param port a single port
     public static Diagnosis notForwarded(ExposedMachine machine, Ports port) {
-        String added = port.toString().substring(1);
+        String added = port.rangeText();
         return ProblemCode.NOTHING_LISTENS
                 .of("%s does not forward port %s".formatted(machine.name(), added))
                 .because("it is an exposed machine with the ports " + machine.portsText())
@@ -50,9 +50,7 @@ public final class ExposeProblems {
                         machine.target(),
                         ports,
                         ShellText.quote(machine.network()),
-                        rule == null
-                                ? ""
-                                : " --allow " + ShellText.quote(rule.toString().replace(" ", "")));
+                        rule == null ? "" : " --allow " + ShellText.quote(rule.compactText()));
     }
 
     /// @param refused whether the machine has refused the connection, and not ignored it

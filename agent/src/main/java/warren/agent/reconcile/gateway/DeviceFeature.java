@@ -260,12 +260,7 @@ public record DeviceFeature(
     private void connect(List<Device> attachments) throws IOException {
         gateway.devices.add(attachments);
         reconciler.passNow();
-        Diagnosis problem =
-                Stream.concat(
-                                Stream.ofNullable(gateway.tunnelProblem()),
-                                reconciler.problems().stream().filter(ProblemCode::stopsNewTraffic))
-                        .findFirst()
-                        .orElse(null);
+        Diagnosis problem = reconciler.obstacle(gateway.tunnelProblem());
         if (problem != null) {
             throw RefusedException.of(
                     "cannot add the device: " + problem.cause(), problem.remedy());
@@ -304,17 +299,12 @@ public record DeviceFeature(
     /// Success would suggest that the device has no access. A node of version 0.3.0 does not say
     /// whether a name belongs to a device or to a container.
     private void refuseIfListedElsewhere(String name) throws RefusedException {
-        choice.awaitFirstSync();
-        for (ClusterContainer listed : choice.names().containers()) {
-            if (listed.name().equalsIgnoreCase(name)
-                    && !listed.nodeId().equals(core.self().toString())) {
-                throw RefusedException.of(
-                        "this node has no device with that name, but "
-                                + listed.node()
-                                + " has a device or container named "
-                                + listed.name(),
-                        "remove a device on its gateway");
-            }
+        List<ClusterContainer> listed = choice.onOtherNodes(name);
+        if (!listed.isEmpty()) {
+            throw RefusedException.of(
+                    "this node has no device with that name, but %s has a device or container named %s"
+                            .formatted(listed.getFirst().node(), listed.getFirst().name()),
+                    "remove a device on its gateway");
         }
     }
 

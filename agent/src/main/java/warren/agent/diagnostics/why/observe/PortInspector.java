@@ -70,11 +70,23 @@ public record PortInspector(
                                     : HostPortProblems.closedToContainers(here, ports));
         }
         boolean admitsPing = admitted.stream().anyMatch(Ports.PING::overlaps);
-        Integer substitute = admitsPing || ports.first() != 0 ? null : firstTcpPort(admitted);
-        Ports tried = substitute == null ? ports : Ports.parse(":" + substitute + "/tcp");
         ExposedMachine exposed = container == null ? null : now.local().machineBehind(container);
+        Integer substitute = null;
+        if (ports.first() == 0 && exposed != null) { // its namespace answers pings itself
+            substitute = firstTcpPort(Ports.common(exposed.ports(), admitted));
+        } else if (ports.first() == 0 && !admitsPing) {
+            substitute = firstTcpPort(admitted);
+        }
+        Ports tried = substitute == null ? ports : Ports.parse(":" + substitute + "/tcp");
         if (container != null && exposed != null) {
-            return forwarding(exposed, container, rule, admitted, ports);
+            Forwarding found = forwarding(exposed, container, tried, !rule.isBad());
+            return new PortReport(
+                    rule.toMessage(here),
+                    admitsPing,
+                    substitute,
+                    found.accepting,
+                    found.closed,
+                    null);
         }
         Listeners sockets =
                 tried.first() != 0 && !rule.isBad() && (toHost || container != null)
@@ -89,34 +101,19 @@ public record PortInspector(
                 sockets == null ? null : sockets.overloaded());
     }
 
-    /// The namespace of an exposed machine answers pings itself, so a port of the machine is tried
-    /// even if the user has named none.
-    private PortReport forwarding(
-            ExposedMachine machine,
-            Container forwarder,
-            CheckResult rule,
-            List<Ports> admitted,
-            Ports ports) {
-        List<Ports> open = Ports.common(machine.ports(), admitted);
-        Integer substitute = ports.first() == 0 ? firstTcpPort(open) : null;
-        Ports tried = substitute == null ? ports : Ports.parse(":" + substitute + "/tcp");
-        Diagnosis closed = null;
-        boolean probed = false;
+    /// @param accepting the machine's address, if it has accepted a connection
+    private record Forwarding(@Nullable String accepting, @Nullable Diagnosis closed) {}
+
+    private Forwarding forwarding(
+            ExposedMachine machine, Container forwarder, Ports tried, boolean admitted) {
         if (tried.first() != 0 && !machine.forwards(tried)) {
-            closed = ExposeProblems.notForwarded(machine, tried);
-        } else if (tried.first() != 0
-                && !rule.isBad()
-                && tried.protocols().contains(Ports.Protocol.TCP)) {
-            closed = new TargetProbe(host).test(machine, forwarder, tried.first());
-            probed = true;
+            return new Forwarding(null, ExposeProblems.notForwarded(machine, tried));
         }
-        return new PortReport(
-                rule.toMessage(map.get().own().name()),
-                admitted.stream().anyMatch(Ports.PING::overlaps),
-                substitute,
-                probed && closed == null ? machine.target().toString() : null,
-                closed,
-                null);
+        if (tried.first() == 0 || !admitted || !tried.protocols().contains(Ports.Protocol.TCP)) {
+            return new Forwarding(null, null);
+        }
+        Diagnosis closed = new TargetProbe(host).test(machine, forwarder, tried.first());
+        return new Forwarding(closed == null ? machine.target().toString() : null, closed);
     }
 
     RuleInspector rules() {

@@ -4,7 +4,7 @@ package warren.agent.diagnostics.why.observe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Objects;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.why.resolve.Connection;
 import warren.agent.diagnostics.why.resolve.Target;
@@ -16,13 +16,13 @@ import warren.control.text.ShellText;
 public final class ReachProblems {
     private ReachProblems() {}
 
-    /// @param placements the device on each of its networks
+    /// @param attachments the device on each of its networks
     public static Diagnosis outOfReach(
-            List<Device> placements, Connection connection, Instant now) {
-        Device device = placements.getFirst();
+            List<Device> attachments, Connection connection, Instant now) {
+        Device device = attachments.getFirst();
         Target to = connection.to();
         String port = Connection.portSuffix(connection.ports());
-        String reach = String.valueOf(device.reach()).replace(" ", "");
+        String reach = Objects.requireNonNull(device.reach()).compactText();
         String destination = to.name() + port;
         Diagnosis problem =
                 ProblemCode.ACCESS_DENIED
@@ -37,24 +37,22 @@ public final class ReachProblems {
         // A plain name would apply on all of the device's networks. A subnet cannot follow a name.
         String network = connection.network();
         String added =
-                placements.size() == 1 || network == null || network.contains("/")
+                attachments.size() == 1 || network == null || network.contains("/")
                         ? destination
                         : to.name() + "." + network + port;
         return problem.fix(
                 "on its gateway, add the device again with that destination too, and import the new file. Repeat any `--endpoint`, `--no-dns` or `--public-key` that you gave",
-                replacement(placements, reach.equals("none") ? added : reach + "," + added, now));
+                replacement(attachments, reach.equals("none") ? added : reach + "," + added, now));
     }
 
     /// The commands that give a device other destinations, and keep its networks and its expiry.
-    private static String replacement(List<Device> placements, String reach, Instant now) {
-        Device device = placements.getFirst();
+    private static String replacement(List<Device> attachments, String reach, Instant now) {
+        Device device = attachments.getFirst();
         Instant expires = device.expires();
         return "warren device remove %1$s && warren device add %1$s %2$s --reach %3$s%4$s"
                 .formatted(
                         device.name(),
-                        placements.stream()
-                                .map(it -> "--network " + ShellText.quote(it.network()))
-                                .collect(Collectors.joining(" ")),
+                        Device.networkOptions(attachments.stream().map(Device::network)),
                         ShellText.quote(reach),
                         expires == null
                                 ? ""

@@ -113,7 +113,7 @@ public record Refusal(
                 applied.name() == null || applied.name().equals(AppliedRule.DEFAULT)
                         ? service
                         : applied.name();
-        String rule = closed ? entry : applied.rule().toString().replace(" ", "") + "," + entry;
+        String rule = closed ? entry : applied.rule().compactText() + "," + entry;
         return denied.fix(
                 condition + "admit the client without a restart, on any node",
                 "warren access set %s %s --network %s"

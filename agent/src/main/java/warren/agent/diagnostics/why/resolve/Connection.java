@@ -54,7 +54,7 @@ public record Connection(
 
     /// As in "port 5432/tcp".
     public static String portText(Ports ports) {
-        return "port " + ports.toString().substring(1);
+        return "port " + ports.rangeText();
     }
 
     /// As in "10.100.0.3 on host-b (network backend)".

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Ports;
+import warren.agent.machine.device.Device;
 import warren.agent.naming.names.Names;
 import warren.control.Remedy;
 import warren.control.text.ShellText;
@@ -41,7 +41,7 @@ public record NetworkAdvice(
     private static final String ANY_CLIENT = "CLIENT";
 
     private static final String OUTSIDE_DOCKER =
-            ", with its own engine. A plain namespace needs a second `warren attach --ip SUBNET` with another name and `--ifname`, and clients and rules on that network must use that name";
+            ", with its own engine. A plain namespace needs a second `warren attach --ip SUBNET` with another name and `--ifname`, and clients, rules and `warren why` must use that name for that network";
 
     public enum Kind {
         CONTAINER,
@@ -93,14 +93,19 @@ public record NetworkAdvice(
         String network =
                 client.networks.isEmpty() ? Names.COMMON_NETWORK : client.networks.getFirst();
         return Remedy.of(
-                "on %s, expose the machine under a second name, on %s"
+                "on %s, expose the machine under a second name, on %s. Take its address and ports from `warren expose list`, and let %s use the new name"
                         .formatted(
                                 server.node,
                                 client.networks.isEmpty()
                                         ? "a network that " + client.name + " then joins"
-                                        : "a network of " + client.name),
-                "warren expose add NAME ADDRESS --ports PORTS --network %s --allow %s"
-                        .formatted(ShellText.quote(network), ShellText.quote(serverRule())));
+                                        : "a network of " + client.name,
+                                client.name),
+                "warren expose add %s-%s ADDRESS --ports PORTS --network %s --allow %s"
+                        .formatted(
+                                namePart(server.name),
+                                namePart(network),
+                                ShellText.quote(network),
+                                ShellText.quote(serverRule())));
     }
 
     /// A network of `peer` that `end` can join without opening anything else. On the default
@@ -120,16 +125,19 @@ public record NetworkAdvice(
     private Remedy connectClient(String network) {
         return client.kind == Kind.DEVICE
                 ? Remedy.of(
-                        "remove the device on %s, and add it again with `%s` and its other options, such as `--reach` and `--ttl`"
-                                .formatted(client.node, networkOptions(client, network)))
+                        "remove the device on %s, and add it again with `%s` and its other options, such as `--ttl`. If it has `--reach`, also list %s there"
+                                .formatted(
+                                        client.node,
+                                        networkOptions(client, network),
+                                        server.name
+                                                + (network.contains("/") ? "" : "." + network)
+                                                + Connection.portSuffix(ports)))
                 : connect(client, network, client.isProtected ? "none" : null);
     }
 
     /// The options that add a network to those of a device.
     private static String networkOptions(End device, String added) {
-        return Stream.concat(device.networks.stream(), Stream.of(added))
-                .map(it -> "--network " + it)
-                .collect(Collectors.joining(" "));
+        return Device.networkOptions(Stream.concat(device.networks.stream(), Stream.of(added)));
     }
 
     private static Remedy connect(End end, String network, @Nullable String rule) {
@@ -212,7 +220,7 @@ public record NetworkAdvice(
 
     /// A new network's name, or that of the network which an earlier step has created.
     private String unusedName() {
-        String base = namePart(client) + "-" + namePart(server);
+        String base = namePart(client.name) + "-" + namePart(server.name);
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number -> number == 1 ? base : base + "-" + number)
                 .filter(
@@ -225,8 +233,8 @@ public record NetworkAdvice(
                 .orElseThrow();
     }
 
-    private static String namePart(End end) {
-        String name = end.name.toLowerCase(Locale.ROOT);
+    private static String namePart(String text) {
+        String name = text.toLowerCase(Locale.ROOT);
         String part =
                 name.substring(0, Math.min(name.length(), MAX_NAME_PART))
                         .replaceAll("[^a-z0-9]+", "-")
