@@ -27,8 +27,6 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int IPCTNL_MSG_CT_NEW = 0;
     private static final int IPCTNL_MSG_CT_GET = 1;
     private static final int IPCTNL_MSG_CT_DELETE = 2;
-    private static final int IPCTNL_MSG_CT_GET_STATS = 5;
-    private static final int CTA_STATS_GLOBAL_ENTRIES = 1;
     private static final int CTA_TUPLE_ORIG = 1;
     private static final int CTA_TUPLE_REPLY = 2;
     private static final int CTA_STATUS = 3;
@@ -73,13 +71,10 @@ public final class ConnectionTable implements AutoCloseable {
         return new ConnectionTable(NetlinkSocket.open(NetlinkConstants.NETLINK_NETFILTER));
     }
 
-    /// Reads the whole table, but keeps only the matching entries in memory. Unless the table is
-    /// empty, the kernel visits all buckets of the host's table, which takes several milliseconds.
+    /// Reads the whole table, but keeps only the matching entries in memory. The kernel visits all
+    /// buckets of the host's table, which takes several milliseconds.
     public List<Connection> find(Predicate<Connection> wanted) throws IOException {
         List<Connection> found = new ArrayList<>();
-        if (isEmpty()) {
-            return found;
-        }
         socket.scan(
                 request("list conntrack", IPCTNL_MSG_CT_GET, PayloadWriter.netfilter(0)),
                 message -> {
@@ -91,22 +86,23 @@ public final class ConnectionTable implements AutoCloseable {
         return found;
     }
 
-    private boolean isEmpty() throws IOException {
-        var query =
-                request(
-                        "count conntrack entries",
-                        IPCTNL_MSG_CT_GET_STATS,
-                        PayloadWriter.netfilter(0));
-        for (NetlinkMessage message : socket.ask(query)) {
-            PayloadReader in = message.payload();
-            in.skip(4);
-            for (AttributeReader each = in.attributes(); each.next(); ) {
-                if (each.type() == CTA_STATS_GLOBAL_ENTRIES) {
-                    return each.u32() == 0;
-                }
+    /// The entry that has this flow in either direction, in the default zone; null if there is
+    /// none.
+    /// Unlike [#find], this takes only microseconds.
+    public @Nullable Connection get(Flow flow) throws IOException {
+        PayloadWriter query =
+                PayloadWriter.netfilter(Family.of(flow.source()).number())
+                        .nested(CTA_TUPLE_ORIG, it -> write(flow, it));
+        try {
+            List<NetlinkMessage> found =
+                    socket.ask(request("get conntrack entry", IPCTNL_MSG_CT_GET, query));
+            return found.isEmpty() ? null : decode(found.getFirst().payload());
+        } catch (NetlinkException e) {
+            if (e.errno() == Errno.ENOENT) {
+                return null;
             }
+            throw e;
         }
-        return false;
     }
 
     /// Does nothing if the entry has expired.

@@ -20,6 +20,7 @@ public final class TcpConnections {
     private static final int SOCK_DESTROY = 21;
     private static final int TCP_ESTABLISHED = 1;
     private static final int TCP_FIN_WAIT1 = 4;
+    private static final int TCP_FIN_WAIT2 = 5;
 
     private static final int TCP_CLOSE_WAIT = 8;
 
@@ -51,8 +52,17 @@ public final class TcpConnections {
     }
 
     public static List<Connection> list() throws IOException {
+        return list(OPEN);
+    }
+
+    /// Also the connections on which only the other end can still send.
+    public static List<Connection> listWithHalfClosed() throws IOException {
+        return list(OPEN | 1 << TCP_FIN_WAIT2);
+    }
+
+    private static List<Connection> list(int states) throws IOException {
         try (NetlinkSocket socket = SocketDiag.open()) {
-            return find(socket).stream().map(Found::connection).toList();
+            return find(socket, states).stream().map(Found::connection).toList();
         }
     }
 
@@ -67,7 +77,7 @@ public final class TcpConnections {
                         .collect(Collectors.toSet());
         int count = 0;
         try (NetlinkSocket socket = SocketDiag.open()) {
-            for (Found each : find(socket)) {
+            for (Found each : find(socket, OPEN)) {
                 Connection connection = each.connection();
                 if (addresses.contains(connection.local)
                         && ports.contains(connection.localPort)
@@ -96,11 +106,11 @@ public final class TcpConnections {
         }
     }
 
-    private static List<Found> find(NetlinkSocket socket) throws IOException {
+    private static List<Found> find(NetlinkSocket socket, int states) throws IOException {
         return SocketDiag.dump(
                 socket,
                 true,
-                OPEN,
+                states,
                 in -> {
                     int family = in.field8();
                     in.skip(3); // state, timer and retransmissions

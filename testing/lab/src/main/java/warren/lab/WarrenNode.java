@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -149,6 +150,16 @@ public final class WarrenNode {
 
     public Command.Result warren(String... arguments) {
         return warrenReading("", arguments);
+    }
+
+    /// Fails unless `warren why` finds no problem, which its exit code does not show.
+    public void assertWhyPasses(String... ends) {
+        Command.Result result =
+                warren(Stream.concat(Stream.of("why"), Stream.of(ends)).toArray(String[]::new))
+                        .orFail();
+        if (!result.out().contains(" reaches ") || result.out().contains("problem:")) {
+            throw new AssertionError(result.toString());
+        }
     }
 
     /// Runs `warren …` with this standard input.

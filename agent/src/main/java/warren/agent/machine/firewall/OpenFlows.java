@@ -60,18 +60,14 @@ record OpenFlows(List<IpPrefix> overlay) {
             if (namespace == null) {
                 return;
             }
-            try (ConnectionTable table = namespace.run(ConnectionTable::open)) {
-                for (Connection each : table.find(it -> it.secondsOpen() > 0)) {
-                    // The container may translate addresses, as it does for a stable address.
-                    Flow flow =
-                            own.contains(each.destination())
-                                    ? each.request()
-                                    : each.reply().reversed();
-                    if ((own.contains(flow.source()) != own.contains(flow.destination()))
-                            && isInside(flow.source())
-                            && isInside(flow.destination())) {
-                        timeouts.put(flow, each.secondsOpen());
-                    }
+            for (Connection each : namespace.run(NamespaceFlows::open)) {
+                // The container may translate addresses, as it does for a stable address.
+                Flow flow =
+                        own.contains(each.destination()) ? each.request() : each.reply().reversed();
+                if ((own.contains(flow.source()) != own.contains(flow.destination()))
+                        && isInside(flow.source())
+                        && isInside(flow.destination())) {
+                    timeouts.put(flow, each.secondsOpen());
                 }
             }
         }

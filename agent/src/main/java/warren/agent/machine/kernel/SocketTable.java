@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.AssignedAddress;
@@ -20,6 +21,7 @@ import warren.net.IpAddress;
 /// the format in `Documentation/networking/proc_net_tcp.rst`.
 public final class SocketTable {
     static final String ESTABLISHED = "01";
+
     private static final String LISTEN = "0A";
 
     /// The state of a UDP socket that is bound, but not connected to one peer.
@@ -48,7 +50,12 @@ public final class SocketTable {
 
     /// The established TCP connections.
     public static List<Connection> established() throws IOException {
-        return read("tcp", ESTABLISHED);
+        return read("tcp", ESTABLISHED::equals);
+    }
+
+    /// All UDP sockets, connected or not.
+    public static List<Connection> udp() throws IOException {
+        return read("udp", _ -> true);
     }
 
     public static List<Listener> listeners(boolean tcp) throws IOException {
@@ -67,7 +74,8 @@ public final class SocketTable {
             return found.stream().distinct().toList();
         } catch (IOException _) {
             // The kernel's diag modules are optional, and most sockets on :: accept IPv4.
-            List<Connection> sockets = tcp ? read("tcp", LISTEN) : read("udp", UNCONNECTED);
+            List<Connection> sockets =
+                    tcp ? read("tcp", LISTEN::equals) : read("udp", UNCONNECTED::equals);
             return sockets.stream()
                     .map(it -> new Listener(it.local, it.localPort, false))
                     .distinct()
@@ -102,22 +110,23 @@ public final class SocketTable {
                 socket.link() != 0);
     }
 
-    private static List<Connection> read(String protocol, String state) throws IOException {
+    private static List<Connection> read(String protocol, Predicate<String> state)
+            throws IOException {
         List<Connection> all = new ArrayList<>();
         for (String name : List.of(protocol, protocol + "6")) {
             Path file = Path.of("/proc/thread-self/net", name);
             if (Files.exists(file)) {
                 try (Stream<String> lines = Files.lines(file)) {
-                    all.addAll(parse(lines, state));
+                    all.addAll(parse(lines.skip(1), state));
                 }
             }
         }
         return all;
     }
 
-    static List<Connection> parse(Stream<String> lines, String state) {
+    static List<Connection> parse(Stream<String> lines, Predicate<String> state) {
         return lines.map(line -> line.strip().split("[ :]+", 7))
-                .filter(fields -> fields.length > 5 && fields[5].equals(state))
+                .filter(fields -> fields.length > 5 && state.test(fields[5]))
                 .map(
                         fields ->
                                 new Connection(

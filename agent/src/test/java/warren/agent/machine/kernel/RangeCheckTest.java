@@ -71,11 +71,13 @@ class RangeCheckTest {
             String line = "  0: " + mapped + "050200C0:0016 " + mapped + "054D640A:C000 ";
             connections =
                     SocketTable.parse(
-                            Stream.of(line + "01 00000000:00000000"), SocketTable.ESTABLISHED);
+                            Stream.of(line + "01 00000000:00000000"),
+                            SocketTable.ESTABLISHED::equals);
             assertRefused(true, "10.100.77.5, whose SSH connection");
             connections =
                     SocketTable.parse(
-                            Stream.of(line + "06 00000000:00000000"), SocketTable.ESTABLISHED);
+                            Stream.of(line + "06 00000000:00000000"),
+                            SocketTable.ESTABLISHED::equals);
             assertNull(check(false).refusal(RANGE, ""));
         }
     }

@@ -109,13 +109,6 @@ final class ExposeTest {
         assertTrue((result.out() + result.err()).contains(words), result::toString);
     }
 
-    private static void assertReaches(WarrenNode node, String client, String server) {
-        String report = node.warren("why", client, server).orFail().out();
-        assertTrue(
-                report.contains(client + " reaches " + server) && !report.contains("problem:"),
-                report);
-    }
-
     @Test
     @Order(1)
     void aDeviceReachesBothSitesWithItsOldFile() {
@@ -173,7 +166,7 @@ final class ExposeTest {
     @Test
     @Order(2)
     void whyTestsTheMachineItself() {
-        assertReaches(a, "app", "shop");
+        a.assertWhyPasses("app", "shop");
         Command.Result closed = a.warren("why", "app", "shop:22");
         assertContains("shop does not forward port 22/tcp", closed);
         assertContains(
@@ -263,7 +256,7 @@ final class ExposeTest {
         }
         for (WarrenNode node : List.of(a, b)) {
             for (String server : List.of("office:445", "nas:445")) {
-                assertReaches(node, "guest", server);
+                node.assertWhyPasses("guest", server);
             }
         }
         assertContains("vault/udp,local.back:9100'", a.warren("why", "guest", "local:9100"));

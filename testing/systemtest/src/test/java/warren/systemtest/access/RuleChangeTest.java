@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.systemtest.access;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -14,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.lab.Await;
@@ -100,7 +105,10 @@ final class RuleChangeTest {
         try (Pair admitted = connect("proxy", "app", family);
                 Pair refused = connect("guest", "app", family);
                 Pair own = connect("app", "db", family);
-                Pair pooled = connect("app", "db", family)) {
+                Pair pooled = connect("app", "db", family);
+                Pair halfClosed = connect("app", "db", family)) {
+            halfClosed.client.shutdownOutput();
+            assertEquals(-1, halfClosed.server.getInputStream().read());
             a.warren("access", "set", "app", rule + ",proxy:" + admitted.server.getLocalPort())
                     .orFail();
 
@@ -109,8 +117,60 @@ final class RuleChangeTest {
                     Pair.sends(pooled.client, pooled.server, Await.TIMEOUT)
                             && pooled.works(Await.TIMEOUT),
                     b::log);
+            assertTrue(Pair.sends(halfClosed.server, halfClosed.client, Await.TIMEOUT), b::log);
             assertTrue(admitted.works(Await.TIMEOUT), b::log);
             assertFalse(refused.works(Duration.ofSeconds(1)));
+        }
+    }
+
+    /// No socket says who has started a UDP flow, so the agent has to list the container's flows.
+    @Test
+    void aRefusedUdpClientCannotPassAsAReply() throws IOException {
+        a.warren("access", "remove", "app", "--if-needed").orFail();
+        try (NetworkNamespace app = namespace("app");
+                DatagramSocket server = app.run(DatagramSocket::new)) {
+            assertUdpFlowStops("app", server, 1);
+        }
+    }
+
+    /// The namespace of an exposed machine has no socket for its flows at all.
+    @Test
+    void theSameHoldsForAnExposedMachine() throws IOException {
+        a.warren("access", "remove", "app", "--if-needed").orFail();
+        try (NetworkNamespace host = NetworkNamespace.open(b.machine().network());
+                DatagramSocket server = host.run(DatagramSocket::new)) {
+            b.warren("expose", "add", "own", "localhost", "--ports", server.getLocalPort() + "/udp")
+                    .orFail();
+            assertUdpFlowStops("own", server, 2);
+        } finally {
+            b.warren("expose", "remove", "own").orFail();
+        }
+    }
+
+    /// @param containers how many node b has
+    private static void assertUdpFlowStops(String name, DatagramSocket server, int containers)
+            throws IOException {
+        b.await("all are on the fast path", it -> it.fastPath().containers() == containers);
+        String address = b.machine().sh("dig +short @169.254.1.1 " + name).strip();
+        a.awaitPing("guest", address);
+        try (NetworkNamespace guest = namespace("guest");
+                DatagramSocket client = guest.run(DatagramSocket::new)) {
+            var request =
+                    new DatagramPacket(
+                            new byte[1], 1, InetAddress.ofLiteral(address), server.getLocalPort());
+            var reply = new DatagramPacket(new byte[1], 1);
+            server.setSoTimeout((int) Await.TIMEOUT.toMillis());
+            client.setSoTimeout((int) Await.TIMEOUT.toMillis());
+            client.send(request);
+            server.receive(reply);
+
+            a.warren("access", "set", name, "proxy").orFail();
+            server.send(reply);
+            client.receive(new DatagramPacket(new byte[1], 1));
+            client.send(request);
+
+            server.setSoTimeout(1000);
+            assertThrows(SocketTimeoutException.class, () -> server.receive(reply));
         }
     }
 }

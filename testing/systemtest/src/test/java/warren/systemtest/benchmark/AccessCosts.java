@@ -3,9 +3,15 @@ package warren.systemtest.benchmark;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import tools.jackson.databind.json.JsonMapper;
 import warren.control.AccessRequest;
@@ -17,6 +23,7 @@ import warren.control.Routes;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
+import warren.linux.namespace.NetworkNamespace;
 import warren.systemtest.Dist;
 
 /// `warren access`, `warren expose` and limited devices. Node b has the containers, each with a
@@ -43,9 +50,7 @@ final class AccessCosts implements AutoCloseable {
         IntStream.range(0, size).forEach(it -> b.container("s" + it, null));
         Costs.settle(size);
         add("Access: attach, without any rule", this::attach);
-        add(
-                "Access: close a network of running containers",
-                it -> set("*", it % 2 == 0 ? "none" : "client"));
+        measureDefault();
         for (int i = 0; i < size; i++) {
             double _ = set("s" + i, "client:" + (8000 + i));
         }
@@ -85,6 +90,62 @@ final class AccessCosts implements AutoCloseable {
                         .get()
                         .unconfirmed());
         return 1000 * watch.seconds();
+    }
+
+    private double toggleDefault(int round) throws IOException {
+        return set("*", round % 2 == 0 ? "none" : "client");
+    }
+
+    /// A change of a rule follows the open connections, which takes longer if a container uses UDP.
+    private void measureDefault() throws IOException {
+        List<Closeable> sockets = new ArrayList<>();
+        InetAddress client =
+                InetAddress.ofLiteral(a.machine().sh("dig +short @169.254.1.1 client").strip());
+        try (ServerSocket server = inside(a, "client", () -> new ServerSocket(0, size))) {
+            for (int i = 0; i < size; i++) {
+                sockets.add(inside(b, "s" + i, () -> new Socket(client, server.getLocalPort())));
+            }
+            add("Access: close a network of TCP clients", this::toggleDefault);
+            for (int i = 0; i < size; i++) {
+                sockets.add(inside(b, "s" + i, DatagramSocket::new));
+            }
+            costs.add("Access: the same if all use UDP too, ms", size, toggleDefault(ROUNDS + 1));
+            costs.add(
+                    "Access: the same, until new traffic is refused, ms",
+                    size,
+                    millisUntilRefused());
+        } finally {
+            for (Closeable socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    private static <T> T inside(
+            WarrenNode node, String container, NetworkNamespace.Work<T, IOException> work)
+            throws IOException {
+        try (NetworkNamespace namespace =
+                NetworkNamespace.open(node.machine().file("/run/netns/" + container))) {
+            return namespace.run(work);
+        }
+    }
+
+    /// Includes the start of the command, and up to 10 ms between two pings.
+    private double millisUntilRefused() throws IOException {
+        double _ = set("*", "client");
+        String replies =
+                a.machine()
+                        .sh(
+                                """
+            ip netns exec client ping -D -i 0.01 $(dig +short @169.254.1.1 s0) &
+            sleep 0.2; date +start=%%s.%%N; %s access set '*' none; kill $!; wait"""
+                                        .formatted(Dist.launcher()));
+        return 1000 * (last("\\[([0-9.]+)]", replies) - last("start=([0-9.]+)", replies));
+    }
+
+    private static double last(String pattern, String text) {
+        return Double.parseDouble(
+                Pattern.compile(pattern).matcher(text).results().toList().getLast().group(1));
     }
 
     private double attach(int round) throws IOException {

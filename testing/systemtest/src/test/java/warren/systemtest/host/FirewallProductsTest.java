@@ -163,7 +163,7 @@ final class FirewallProductsTest {
         a.machine().sh("ufw allow Warren; ufw --force enable");
         startCluster();
         assertWorks();
-        b.warren("why", CA).orFail();
+        b.assertWhyPasses(CA);
         openVxlan("ufw");
         openServedPort("ufw");
         a.machine().sh("ufw delete allow Warren; ufw deny 51000:52000/udp");
@@ -237,7 +237,7 @@ final class FirewallProductsTest {
         a.machine().sh("ufw --force enable");
         startCluster();
         assertWorks();
-        b.warren("why", CA).orFail();
+        b.assertWhyPasses(CA);
     }
 
     @Test
@@ -248,7 +248,7 @@ final class FirewallProductsTest {
         a.machine().sh("firewall-cmd --permanent --add-service=warren; firewall-cmd --reload");
         startCluster();
         a.awaitHealthy();
-        b.warren("why", "a").orFail();
+        b.assertWhyPasses("a");
         openServedPort("firewall-cmd");
         applyRemedy("firewall-drops-forwarding", "firewall-cmd");
         openVxlan("firewall-cmd");

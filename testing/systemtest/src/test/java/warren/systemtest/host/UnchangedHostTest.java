@@ -85,7 +85,7 @@ final class UnchangedHostTest {
                 String why = a.warren("why", "a", target).out();
                 assertTrue(why.contains("add 22 to `serve-nodes`"), why);
             }
-            a.warren("why", "a", "[" + nodeB + "]:2222").orFail();
+            a.assertWhyPasses("a", "[" + nodeB + "]:2222");
         }
     }
 
