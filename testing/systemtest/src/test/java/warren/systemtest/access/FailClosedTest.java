@@ -326,4 +326,19 @@ final class FailClosedTest {
         startTargets();
         firewallReloads();
     }
+
+    @Test
+    @Order(9)
+    void renamedContainersKeepTheRulesOfTheirNames() {
+        cluster.a.warren("access", "set", "files", "guard", "--network", "closed").orFail();
+        cluster.a.warren("access", "remove", "*", "--network", "closed").orFail();
+        for (String name : List.of("queue", "files")) {
+            docker.docker("rename", name, name + "-old").orFail();
+            b.await(
+                    name + " is renamed",
+                    _ -> b.warren("containers").out().contains(name + "-old"));
+            docker.docker("restart", name + "-old").orFail();
+        }
+        assertOnlyClientsGetThrough();
+    }
 }
