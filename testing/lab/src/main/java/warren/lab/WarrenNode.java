@@ -153,11 +153,16 @@ public final class WarrenNode {
     }
 
     /// Fails unless `warren why` finds no problem, which its exit code does not show.
-    public void assertWhyPasses(String... ends) {
+    ///
+    /// @param verdict the start of the report's verdict, such as "web reaches db"
+    public void assertWhyPasses(String verdict, String... ends) {
         Command.Result result =
                 warren(Stream.concat(Stream.of("why"), Stream.of(ends)).toArray(String[]::new))
                         .orFail();
-        if (!result.out().contains(" reaches ") || result.out().contains("problem:")) {
+        String report = result.out();
+        if (!report.contains(verdict)
+                || report.contains("cannot test whether")
+                || report.contains("problem:")) {
             throw new AssertionError(result.toString());
         }
     }

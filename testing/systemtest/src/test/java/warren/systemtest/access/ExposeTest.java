@@ -166,7 +166,7 @@ final class ExposeTest {
     @Test
     @Order(2)
     void whyTestsTheMachineItself() {
-        a.assertWhyPasses("app", "shop");
+        a.assertWhyPasses("app reaches shop", "app", "shop");
         Command.Result closed = a.warren("why", "app", "shop:22");
         assertContains("shop does not forward port 22/tcp", closed);
         assertContains(
@@ -256,7 +256,7 @@ final class ExposeTest {
         }
         for (WarrenNode node : List.of(a, b)) {
             for (String server : List.of("office:445", "nas:445")) {
-                node.assertWhyPasses("guest", server);
+                node.assertWhyPasses("guest reaches " + server, "guest", server);
             }
         }
         assertContains("vault/udp,local.back:9100'", a.warren("why", "guest", "local:9100"));

@@ -163,7 +163,7 @@ final class FirewallProductsTest {
         a.machine().sh("ufw allow Warren; ufw --force enable");
         startCluster();
         assertWorks();
-        b.assertWhyPasses(CA);
+        b.assertWhyPasses("b reaches ca", CA);
         openVxlan("ufw");
         openServedPort("ufw");
         a.machine().sh("ufw delete allow Warren; ufw deny 51000:52000/udp");
@@ -237,7 +237,7 @@ final class FirewallProductsTest {
         a.machine().sh("ufw --force enable");
         startCluster();
         assertWorks();
-        b.assertWhyPasses(CA);
+        b.assertWhyPasses("b reaches ca", CA);
     }
 
     @Test
@@ -248,7 +248,7 @@ final class FirewallProductsTest {
         a.machine().sh("firewall-cmd --permanent --add-service=warren; firewall-cmd --reload");
         startCluster();
         a.awaitHealthy();
-        b.assertWhyPasses("a");
+        b.assertWhyPasses("b reaches a", "a");
         openServedPort("firewall-cmd");
         applyRemedy("firewall-drops-forwarding", "firewall-cmd");
         openVxlan("firewall-cmd");

@@ -85,7 +85,8 @@ final class UnchangedHostTest {
                 String why = a.warren("why", "a", target).out();
                 assertTrue(why.contains("add 22 to `serve-nodes`"), why);
             }
-            a.assertWhyPasses("a", "[" + nodeB + "]:2222");
+            String listed = "[" + nodeB + "]:2222";
+            a.assertWhyPasses("a reaches " + listed, "a", listed);
         }
     }
 
