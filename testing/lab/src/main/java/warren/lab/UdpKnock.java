@@ -9,13 +9,16 @@ import java.util.List;
 public final class UdpKnock {
     public static final int PORT = 5432;
 
+    /// Each datagram is a new flow. `IO::Socket::IP` would take most of a test's CPU for that.
     private static final String SENDER =
             """
             my ($name, $port) = (shift, shift);
+            my @targets = map { /:/ ? [AF_INET6, pack_sockaddr_in6($port, inet_pton(AF_INET6, $_)), "${name}6"]
+                                    : [AF_INET, pack_sockaddr_in($port, inet_pton(AF_INET, $_)), "${name}4"] } @ARGV;
             while (1) {
-                for my $address (@ARGV) {
-                    my $socket = IO::Socket::IP->new(PeerHost => $address, PeerPort => $port, Proto => 'udp') or next;
-                    $socket->send($name . ($address =~ /:/ ? '6' : '4'));
+                for my $target (@targets) {
+                    socket(my $socket, $target->[0], SOCK_DGRAM, 0) or die $!;
+                    send($socket, $target->[2], 0, $target->[1]);
                 }
                 select(undef, undef, undef, 0.01);
             }
@@ -47,6 +50,7 @@ public final class UdpKnock {
                 new ArrayList<>(
                         List.of(
                                 "/usr/bin/perl",
+                                "-MSocket=:all",
                                 "-MIO::Socket::IP",
                                 "-e",
                                 script,
