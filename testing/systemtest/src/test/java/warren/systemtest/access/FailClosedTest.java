@@ -2,12 +2,12 @@
 package warren.systemtest.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static warren.lab.Namespaces.inside;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,6 @@ import warren.lab.Machine;
 import warren.lab.Scenario;
 import warren.lab.UdpKnock;
 import warren.lab.WarrenNode;
-import warren.linux.namespace.NetworkNamespace;
 import warren.systemtest.Dist;
 import warren.systemtest.Manual;
 
@@ -232,13 +231,6 @@ final class FailClosedTest {
                         List.of(accepted.getInputStream().read(), client.getInputStream().read()));
             }
             assertOnlyClientsGetThrough();
-        }
-    }
-
-    private static <T> T inside(Path netns, NetworkNamespace.Work<T, IOException> work)
-            throws IOException {
-        try (NetworkNamespace namespace = NetworkNamespace.open(netns)) {
-            return namespace.run(work);
         }
     }
 

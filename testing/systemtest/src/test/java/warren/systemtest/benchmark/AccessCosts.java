@@ -2,6 +2,7 @@
 package warren.systemtest.benchmark;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static warren.lab.Namespaces.inside;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import warren.control.Routes;
 import warren.lab.Lan;
 import warren.lab.Machine;
 import warren.lab.WarrenNode;
-import warren.linux.namespace.NetworkNamespace;
 import warren.systemtest.Dist;
 
 /// `warren access`, `warren expose` and limited devices. Node b has the containers, each with a
@@ -118,15 +118,6 @@ final class AccessCosts implements AutoCloseable {
             for (Closeable socket : sockets) {
                 socket.close();
             }
-        }
-    }
-
-    private static <T> T inside(
-            WarrenNode node, String container, NetworkNamespace.Work<T, IOException> work)
-            throws IOException {
-        try (NetworkNamespace namespace =
-                NetworkNamespace.open(node.machine().file("/run/netns/" + container))) {
-            return namespace.run(work);
         }
     }
 

@@ -32,6 +32,7 @@ import warren.lab.Command;
 import warren.lab.DebianNft;
 import warren.lab.Fixtures;
 import warren.lab.Lan;
+import warren.lab.Namespaces;
 import warren.lab.Scenario;
 import warren.lab.WarrenNode;
 import warren.linux.namespace.NetworkNamespace;
@@ -111,9 +112,8 @@ final class StableAddressTest {
     }
 
     private static <T> T inside(String container, NetworkNamespace.Work<T, IOException> work) {
-        try (NetworkNamespace namespace =
-                NetworkNamespace.open(a.machine().file("/run/netns/" + container))) {
-            return namespace.run(work);
+        try {
+            return Namespaces.inside(a, container, work);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
