@@ -86,8 +86,7 @@ public final class ConnectionTable implements AutoCloseable {
         return found;
     }
 
-    /// The entry that has this flow in either direction, in the default zone; null if there is
-    /// none.
+    /// The default zone's entry that has this flow in either direction; null if there is none.
     /// Unlike [#find], this takes only microseconds.
     public @Nullable Connection get(Flow flow) throws IOException {
         PayloadWriter query =

@@ -24,7 +24,7 @@ final class NamespaceFlows {
 
     private NamespaceFlows() {}
 
-    /// May omit flows on the loopback interface. Call it on a thread inside the namespace.
+    /// May omit UDP flows on the loopback interface. Call it on a thread inside the namespace.
     static List<Connection> open() throws IOException {
         try (ConnectionTable table = ConnectionTable.open()) {
             List<TcpConnections.Connection> sockets = sockets();
@@ -32,6 +32,7 @@ final class NamespaceFlows {
                 return table.find(it -> it.secondsOpen() > 0);
             }
             List<Connection> found = new ArrayList<>();
+            // A loopback socket counts too, because a sidecar may redirect clients to it.
             for (TcpConnections.Connection socket : sockets) {
                 Connection entry =
                         table.get(

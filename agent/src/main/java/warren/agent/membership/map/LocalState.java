@@ -96,7 +96,6 @@ public record LocalState(
     }
 
     public List<Restricted> restricted() {
-
         return Stream.concat(
                         containers.stream().map(it -> Restricted.of(it, protections)),
                         devices.stream().map(it -> Restricted.of(it, protections)))

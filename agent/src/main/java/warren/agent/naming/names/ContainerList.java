@@ -24,6 +24,7 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.ClusterContainer;
+import warren.control.ClusterContainer.Kind;
 import warren.control.DeviceReport;
 import warren.control.NodeRef;
 import warren.net.IpAddress;
@@ -72,7 +73,8 @@ final class ContainerList {
                                     address,
                                     local.encoded().getOrDefault(address, List.of()).stream()
                                             .map(NamedAddress::name)
-                                            .toList())));
+                                            .toList()),
+                            container.isExposed() ? Kind.EXPOSED : Kind.CONTAINER));
         }
 
         for (Device device : local.devices().values()) { // as other nodes list them
@@ -85,16 +87,16 @@ final class ContainerList {
                             Readiness.READY,
                             false,
                             new PublishedContainer(
-                                    device.address(),
-                                    List.of(NamedAddress.ofTitle(device.name())))));
+                                    device.address(), List.of(NamedAddress.ofTitle(device.name()))),
+                            Kind.DEVICE));
         }
         for (Member peer : map.peers()) {
-            for (var each :
-                    PublishedContainer.decode(published.getOrDefault(peer.id(), List.of()))
-                            .values()) {
+            // Not the table's object, which would keep every node's decoded names in memory.
+            var names = new NodeNames(peer.id(), published.getOrDefault(peer.id(), List.of()));
+            for (PublishedContainer each : names.containers().values()) {
                 if (peer.id().equals(map.owner(each.address()))
                         && !each.isNode(peer.record().name())) {
-                    all.add(remote(peer, each));
+                    all.add(remote(peer, each, names.kindOf(each.address())));
                 }
             }
         }
@@ -146,7 +148,7 @@ final class ContainerList {
                 map.cluster().network().around(address), it -> Names.title(it, networks));
     }
 
-    private ClusterContainer remote(Member peer, PublishedContainer container) {
+    private ClusterContainer remote(Member peer, PublishedContainer container, Kind kind) {
         return entry(
                 Objects.requireNonNullElse(container.title(), ""),
                 peer.record(),
@@ -156,7 +158,8 @@ final class ContainerList {
                         : state(container.awaitsNames(), container.isHealthy()),
                 container.readiness(),
                 container.passesHealthCheck(),
-                container);
+                container,
+                kind);
     }
 
     private static String state(boolean starting, boolean healthy) {
@@ -173,7 +176,8 @@ final class ContainerList {
             String state,
             Readiness readiness,
             boolean passes,
-            PublishedContainer published) {
+            PublishedContainer published,
+            Kind kind) {
         String network = networkName(address);
         Map<Boolean, List<String>> names =
                 published.dnsNames().stream()
@@ -194,6 +198,6 @@ final class ContainerList {
                                 names.getOrDefault(true, List.of()).stream())
                         .sorted()
                         .toList(),
-                table.kindOf(address));
+                kind);
     }
 }

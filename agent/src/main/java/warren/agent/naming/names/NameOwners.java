@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.holder.Contest;
@@ -20,6 +21,7 @@ record NameOwners(NetworkMap map, ClaimIndex claims) {
     /// so that a service's traffic never goes to a laptop.
     private static final List<Kind> PRECEDENCE = List.of(Kind.EXPOSED, Kind.CONTAINER, Kind.DEVICE);
 
+    /// @param entries only those whose node owns the address
     /// @param project the client's Compose project; empty if it has none
     /// @param own that project's service with this name; [ServiceId#NONE] if it has none
     List<Entry> select(List<Entry> entries, String name, String project, ServiceId own) {
@@ -57,11 +59,9 @@ record NameOwners(NetworkMap map, ClaimIndex claims) {
             return entries;
         }
         Map<Integer, Integer> first = new HashMap<>();
-        entries.stream()
-                .filter(it -> it.node().id.equals(map.owner(it.address())))
-                .forEach(it -> first.merge(networkOf(it), rank(it), Math::min));
+        entries.forEach(it -> first.merge(networkOf(it), rank(it), Math::min));
         return entries.stream()
-                .filter(it -> rank(it) <= first.getOrDefault(networkOf(it), Integer.MAX_VALUE))
+                .filter(it -> Objects.equals(first.get(networkOf(it)), rank(it)))
                 .toList();
     }
 

@@ -159,7 +159,7 @@ final class NameTable {
         List<Entry> sorted = new ArrayList<>(entries(NameEncoding.key(name)));
         sorted.sort(
                 Comparator.comparing((Entry it) -> !isLocal(it)).thenComparing(it -> it.node().id));
-        return Selection.BEST.select(toReplicas(sorted, name, networks, withNodes), null);
+        return Selection.BEST.select(toReplicas(counted(sorted, networks), name, withNodes), null);
     }
 
     /// Like [#find], but returns the replicas of every rank, in no particular order.
@@ -167,9 +167,10 @@ final class NameTable {
     /// @param client its Compose project may hide the services with this name in other projects
     synchronized List<Replica> replicas(String name, Scope.Network client, boolean withNodes) {
         if (client.sight() == Scope.Sight.EVERYTHING) {
-            return toReplicas(withWithheld(NameEncoding.key(name)), name, client.matches(), false);
+            return toReplicas(
+                    counted(withWithheld(NameEncoding.key(name)), client.matches()), name, false);
         }
-        List<Entry> entries = entries(NameEncoding.key(name));
+        List<Entry> entries = counted(entries(NameEncoding.key(name)), client.matches());
         if (entries.isEmpty()) {
             return List.of();
         }
@@ -179,7 +180,6 @@ final class NameTable {
         return toReplicas(
                 owners().select(entries, name, project, own),
                 name,
-                client.matches(),
                 withNodes && own.equals(ServiceId.NONE));
     }
 
@@ -231,16 +231,16 @@ final class NameTable {
                 .toList();
     }
 
-    private List<Replica> toReplicas(
-            List<Entry> entries,
-            String name,
-            Predicate<ContainerNetwork> networks,
-            boolean withNodes) {
+    private List<Entry> counted(List<Entry> entries, Predicate<ContainerNetwork> networks) {
+        return entries.isEmpty()
+                ? entries
+                : entries.stream().filter(it -> counts(it, networks)).toList();
+    }
+
+    private List<Replica> toReplicas(List<Entry> entries, String name, boolean withNodes) {
         List<Replica> replicas = new ArrayList<>(entries.size());
         for (Entry entry : entries) {
-            if (!counts(entry, networks)) {
-                continue;
-            }
+
             boolean isNode = isNode(entry, name);
             if (withNodes || !isNode) {
                 Readiness state = entry.node().at(entry.address()).readiness();

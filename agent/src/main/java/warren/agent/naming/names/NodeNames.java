@@ -14,7 +14,7 @@ import warren.control.ClusterContainer;
 import warren.net.IpAddress;
 
 /// The names that one node publishes, decoded by the first query that needs them. A new object
-/// replaces it when they change. Guarded by the [NameTable].
+/// replaces it when they change. Not thread-safe.
 final class NodeNames {
     /// One address that has a name.
     record Entry(NodeNames node, IpAddress address) {
@@ -60,10 +60,14 @@ final class NodeNames {
                 : ClusterContainer.Kind.CONTAINER;
     }
 
-    PublishedContainer at(IpAddress address) {
+    Map<IpAddress, PublishedContainer> containers() {
         if (containers == null) {
             containers = PublishedContainer.decode(published);
         }
-        return containers.getOrDefault(address, new PublishedContainer(address, List.of()));
+        return containers;
+    }
+
+    PublishedContainer at(IpAddress address) {
+        return containers().getOrDefault(address, new PublishedContainer(address, List.of()));
     }
 }

@@ -34,12 +34,12 @@ public final class ReachProblems {
             return problem.fix(
                     "give the service a name with `warren expose add`, which `--reach` can list");
         }
-        // A plain name would apply on all of the device's networks. A subnet cannot follow a name.
-        String network = connection.network();
+        // A plain name would apply on all of the device's networks.
         String added =
-                attachments.size() == 1 || network == null || network.contains("/")
-                        ? destination
-                        : to.name() + "." + network + port;
+                Connection.reachEntry(
+                        to.name(),
+                        attachments.size() == 1 ? null : connection.network(),
+                        connection.ports());
         return problem.fix(
                 "on its gateway, add the device again with that destination too, and import the new file. Repeat any `--endpoint`, `--no-dns` or `--public-key` that you gave",
                 replacement(attachments, reach.equals("none") ? added : reach + "," + added, now));

@@ -69,4 +69,13 @@ public record Connection(
     public static String portSuffix(Ports ports) {
         return ports.first() == 0 ? "" : ports.toString().replace("/tcp", "");
     }
+
+    /// The entry of `--reach` for a server on one network. A subnet cannot follow a name.
+    ///
+    /// @param network null for all of the device's networks
+    public static String reachEntry(String server, @Nullable String network, Ports ports) {
+        return server
+                + (network == null || network.contains("/") ? "" : "." + network)
+                + portSuffix(ports);
+    }
 }

@@ -129,9 +129,7 @@ public record NetworkAdvice(
                                 .formatted(
                                         client.node,
                                         networkOptions(client, network),
-                                        server.name
-                                                + (network.contains("/") ? "" : "." + network)
-                                                + Connection.portSuffix(ports)))
+                                        Connection.reachEntry(server.name, network, ports)))
                 : connect(client, network, client.isProtected ? "none" : null);
     }
 
