@@ -45,6 +45,7 @@ import warren.agent.reconcile.Ipv6Watch;
 import warren.agent.reconcile.NetworkStep;
 import warren.agent.reconcile.Pass;
 import warren.agent.reconcile.PeerStep;
+import warren.agent.reconcile.ProtectedNames;
 import warren.agent.reconcile.Reconciler;
 import warren.agent.reconcile.RecordPublisher;
 import warren.agent.reconcile.RuleProgress;
@@ -144,7 +145,11 @@ final class DataPlane implements Feature {
         gateway = new GatewayStep(core, containers);
         exposed = new ExposeStep(core, containers, backup);
         publisher = new RecordPublisher(core, trusted, containers);
-        var rules = new RuleStep(core.cluster().network(), core.filter());
+        var rules =
+                new RuleStep(
+                        core.cluster().network(),
+                        core.filter(),
+                        new ProtectedNames(core.files().directory(), backup));
         networks = new NetworkStep(core, rules);
         reconciler = newReconciler(containerStep);
         attachments = new Attachments(core, containerStep, reconciler, access, names);

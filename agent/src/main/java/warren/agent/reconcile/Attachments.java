@@ -330,10 +330,6 @@ public final class Attachments implements AddressPool, Feature {
         return map.get().local().containers();
     }
 
-    public NetworkRules networkRules() {
-        return map.get().local().networks().rules();
-    }
-
     /// The containers whose own rule is in force, or would be if they had one. A container that is
     /// closed until its names are known has a pending rule here.
     public List<Container> withoutNamedRules() {
@@ -409,7 +405,7 @@ public final class Attachments implements AddressPool, Feature {
     }
 
     private boolean changesRules(Map<String, ContainerNames> names) {
-        NetworkRules rules = networkRules();
+        NetworkRules rules = map.get().local().networks().rules();
         if (rules.isEmpty()) {
             return false;
         }

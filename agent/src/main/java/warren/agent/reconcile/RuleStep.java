@@ -24,10 +24,12 @@ import warren.control.Diagnosis;
 public final class RuleStep {
     private final OverlayNetwork overlay;
     private final PacketFilter filter;
+    private final ProtectedNames names;
 
     // The inputs and the result of the last [#plan].
     private NetworkTable planned = NetworkTable.EMPTY;
     private Map<Integer, Definition> plannedUse = Map.of();
+    private List<ProtectedNames.Entry> plannedNames = List.of();
     private NetworkRules rules = NetworkRules.NONE;
 
     private NetworkTable enforced = NetworkTable.EMPTY;
@@ -35,18 +37,20 @@ public final class RuleStep {
     /// By the containers' names; null while no network has rules, and after the agent's start.
     private @Nullable Map<String, Protection> known;
 
-    public RuleStep(OverlayNetwork overlay, PacketFilter filter) {
+    public RuleStep(OverlayNetwork overlay, PacketFilter filter, ProtectedNames names) {
         this.overlay = overlay;
+        this.names = names;
         this.filter = filter;
     }
 
     /// @param used the networks for which this node uses subnets, even if they have been removed
-    @SuppressWarnings("ReferenceEquality") // a table is replaced when it changes
+    @SuppressWarnings("ReferenceEquality") // the table and the names are replaced
     NetworkRules plan(NetworkTable table, Map<Integer, Definition> used) {
-        if (table != planned || !used.equals(plannedUse)) {
+        if (table != planned || !used.equals(plannedUse) || names.entries() != plannedNames) {
+            plannedNames = names.entries();
             planned = table;
             plannedUse = Map.copyOf(used);
-            rules = NetworkRules.of(overlay, table.rules(), this::nameOf);
+            rules = NetworkRules.of(overlay, table.rules(), this::nameOf, names.byNetwork());
         }
         return rules;
     }
@@ -62,6 +66,7 @@ public final class RuleStep {
 
     /// Call it once the ruleset has the last plan. After a failure, the next call tries again.
     void loaded(LocalState local, List<Diagnosis> found) {
+        names.update(local, planned);
         try {
             if (!rules.isEmpty() || known != null) {
                 trackOpenFlows(local);

@@ -79,7 +79,8 @@ class ContainerListTest {
                             Map.of(),
                             Set.of(),
                             ComposeProject.NONE,
-                            DataSet.NONE);
+                            DataSet.NONE,
+                            "");
             b.daemon().running().components().dataPlane.attachments.setNames(Map.of("b", names));
             agents.pass(Duration.ofSeconds(10));
             for (Agents.Agent each : List.of(a, b)) {

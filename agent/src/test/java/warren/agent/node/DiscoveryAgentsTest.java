@@ -120,7 +120,8 @@ class DiscoveryAgentsTest {
                                         Map.of(),
                                         Set.of(),
                                         ComposeProject.NONE,
-                                        DataSet.NONE)));
+                                        DataSet.NONE,
+                                        "")));
         pass(2);
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.node.TextAssertions.assertContains;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.engine.docker.MemoryDocker;
@@ -33,6 +35,7 @@ import warren.cluster.node.FastCurves;
 import warren.control.AccessRequest;
 import warren.control.Diagnosis;
 import warren.control.Routes;
+import warren.control.WhyRequest;
 
 /// How the Docker container `db` gets its access rule and keeps it, with a Docker in memory.
 @ExtendWith(FastCurves.class)
@@ -108,15 +111,15 @@ class DockerAccessTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"running", "stopped", "agent stopped"})
+    @ValueSource(strings = {"running", "stopped", "agent stopped", "both stopped"})
     void aRenamedContainerKeepsTheRuleOfItsFormerName(String state) throws IOException {
         setNetworkRule("db", "web");
         run(NOTHING, NOTHING);
-        if (state.equals("stopped")) {
+        if (state.equals("stopped") || state.equals("both stopped")) {
             docker.stop("db");
         }
         docker.rename("db", "db-old");
-        if (state.equals("agent stopped")) {
+        if (state.equals("agent stopped") || state.equals("both stopped")) {
             node.restart();
         }
         inspect();
@@ -132,6 +135,45 @@ class DockerAccessTest {
         assertEquals(List.of(WEB, WEB), List.of(seen, node.admitted()));
         setNetworkRule("db-old", "*");
         assertEquals(RuleTestNode.ALL, node.admitted());
+    }
+
+    @Test
+    void aRenamedContainerFollowsTheRuleUntilThatIsRemoved() throws IOException {
+        setNetworkRule("db", "web");
+        run(NOTHING, NOTHING);
+        docker.rename("db", "db-old");
+        inspect();
+        setNetworkRule("db", "backup");
+        assertEquals(Set.of("backup"), node.admitted());
+        String why =
+                node.agent.daemon().call(Routes.WHY, new WhyRequest("web", "db-old:80")).jsonText();
+        assertContains("had that name before", why);
+        assertContains("warren access set db-old 'backup,web:80'", why);
+
+        node.agent.daemon().call(Routes.REMOVE_ACCESS, new AccessRequest("db", null, null));
+        setNetworkRule("db", "web");
+        assertEquals(RuleTestNode.ALL, node.admitted());
+        assertEquals("", node.read(NodeFiles.PROTECTED_NAMES));
+    }
+
+    @Test
+    void frequentStartsDisplaceOnlyContainersWithTheSameName() throws IOException {
+        setNetworkRule("db", "web");
+        setNetworkRule("job", "none");
+        run(NOTHING, NOTHING);
+        docker.stop("db");
+        for (int i = 0; i < 260; i++) {
+            docker.run("job" + i, NOTHING, List.of("job"), null);
+            inspect();
+            docker.remove("job" + i);
+        }
+        docker.rename("db", "db-old");
+        docker.start("db");
+        inspect();
+
+        assertEquals(WEB, node.admitted());
+        assertEquals(
+                1 + 256, JsonMapper.shared().readTree(node.read(NodeFiles.PROTECTED_NAMES)).size());
     }
 
     @Test

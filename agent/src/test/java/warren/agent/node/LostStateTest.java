@@ -151,7 +151,7 @@ class LostStateTest {
             case "rules.json", "grants", "network-rules", "exposed.json" ->
                     assertArrayEquals(backup, Files.readAllBytes(a.file(name)));
             case "node.json" -> runRemedy(problem(name));
-            case "pending-peers", "docker-rules" -> {
+            case "pending-peers", "docker-rules", "protected-names" -> {
                 if (damage != Damage.MISSING) {
                     runRemedy(problem(name));
                 }
@@ -239,6 +239,10 @@ class LostStateTest {
             case "evictions", "pending-join" -> Files.writeString(a.file(name), "obsolete");
             case "docker-rules" ->
                     Files.writeString(a.file(name), "{\"ab12\":{\"warren\":\"web\"}}");
+            case "protected-names" ->
+                    Files.writeString(
+                            a.file(name),
+                            "[{\"network\":\"warren\",\"id\":\"ab12\",\"names\":[\"db\"]}]");
             case "docker-stranded", "stranded.json" -> Files.writeString(a.file(name), "[ ]");
             case "compose-services" ->
                     Files.writeString(a.file(name), "7692c3ad-5e1ecee0.r.w.invalid");

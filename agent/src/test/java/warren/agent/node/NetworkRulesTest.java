@@ -394,7 +394,8 @@ final class NetworkRulesTest {
                         Map.of(),
                         Set.of(),
                         new ComposeProject("shop", "store"),
-                        DataSet.NONE);
+                        DataSet.NONE,
+                        "");
         b.components().dataPlane.attachments.setNames(Map.of(store.key(), names));
         pass(2);
 

@@ -79,7 +79,8 @@ class StableAgentsTest {
                         Map.of(),
                         Set.of(),
                         ComposeProject.NONE,
-                        DataSet.NONE);
+                        DataSet.NONE,
+                        "");
         node.components().dataPlane.attachments.setNames(Map.of(node.name(), names));
         agents.pass(Duration.ofSeconds(2));
     }

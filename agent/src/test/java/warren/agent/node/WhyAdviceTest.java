@@ -86,7 +86,8 @@ class WhyAdviceTest {
                         Map.of(),
                         Set.of(),
                         ComposeProject.NONE,
-                        DataSet.NONE);
+                        DataSet.NONE,
+                        "");
         db.announce();
         on.daemon().running().components().dataPlane.attachments.setNames(Map.of(db.key(), names));
         agents.pass(Duration.ofSeconds(20));

@@ -60,6 +60,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `exposed.json`    | the exposed machines                        | reconcile loop          |
 /// | `rules.json`      | the containers' access rules                | reconcile loop          |
 /// | `docker-rules`    | the rules that Docker's containers keep     | Docker loop             |
+/// | `protected-names` | the names whose rules protect a container   | reconcile loop          |
 /// | `docker-stranded` | Docker connections that `leave` has ended   | leave, `docker enable`  |
 /// | `stranded.json`   | the same for the other engines              | leave, status           |
 /// | `grants`          | the addresses that other nodes' rules admit | reconcile loop          |
@@ -117,6 +118,7 @@ public record NodeFiles(StateDirectory directory) {
     public static final String EXPOSED = "exposed.json";
     public static final String RULES = "rules.json";
     public static final String DOCKER_RULES = "docker-rules";
+    public static final String PROTECTED_NAMES = "protected-names";
     public static final String DOCKER_STRANDED = "docker-stranded";
     public static final String STRANDED = "stranded.json";
     public static final String GRANTS = "grants";
@@ -372,6 +374,7 @@ public record NodeFiles(StateDirectory directory) {
         if (directory.read(DOCKER_STRANDED)
                 == null) { // otherwise those containers keep their rules
             directory.delete(DOCKER_RULES);
+            directory.delete(PROTECTED_NAMES);
         }
         directory.deleteSubdirectory(BACKUP);
         directory.deleteSubdirectory(DESCRIPTIONS);

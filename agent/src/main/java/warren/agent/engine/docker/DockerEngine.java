@@ -370,7 +370,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
                             docker,
                             attachments,
                             descriptions,
-                            new RuleKeeper(kept, attachments, networks::lastSeen),
+                            kept,
                             background,
                             this::wakeLoop,
                             this::reconcileNetworks);

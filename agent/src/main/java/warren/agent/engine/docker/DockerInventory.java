@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -57,12 +58,7 @@ final class DockerInventory {
     /// Why the last inspection of a container has failed, by ID.
     private final Map<String, String> failures = new HashMap<>();
 
-    /// See [RuleKeeper#inspected].
-    interface Listener {
-        void inspected(String id, @Nullable DockerContainer before, @Nullable DockerContainer now);
-    }
-
-    private Listener listener = (_, _, _) -> {};
+    private BiConsumer<String, @Nullable DockerContainer> listener = (_, _) -> {};
 
     /// @param published what the node publishes now, by the key of an endpoint. After a start, that
     ///     is what the previous agent knew
@@ -80,7 +76,9 @@ final class DockerInventory {
         this.loop = loop;
     }
 
-    void onInspection(Listener next) {
+    /// Passes each inspection to the listener with the container's ID, and null once the container
+    /// has been removed.
+    void onInspection(BiConsumer<String, @Nullable DockerContainer> next) {
         listener = next;
     }
 
@@ -136,7 +134,7 @@ final class DockerInventory {
             case "destroy" -> {
                 containers.remove(id);
                 failures.remove(id);
-                listener.inspected(id, null, null);
+                listener.accept(id, null);
             }
             default -> containers.computeIfPresent(id, (_, it) -> it.after(event.action()));
         }
@@ -316,7 +314,7 @@ final class DockerInventory {
     private void inspected(String id, @Nullable DockerContainer container) {
         inspecting.remove(id);
         failures.remove(id);
-        listener.inspected(id, containers.get(id), container);
+        listener.accept(id, container);
         if (unknown.remove(id) && container != null && wasStopping(id, container)) {
             signals.add(id, String.valueOf(container.stop().signal()), container);
         }

@@ -103,7 +103,8 @@ final class DockerNames {
                                 endpoint.links(),
                                 engineNames(container),
                                 project,
-                                DockerData.of(id, container, endpoint)));
+                                DockerData.of(id, container, endpoint),
+                                id));
             }
         }
         return names;

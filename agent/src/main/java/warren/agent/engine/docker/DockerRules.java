@@ -17,7 +17,7 @@ import warren.control.Diagnosis;
 /// The first of these that exists applies:
 ///
 /// 1. The endpoint's option.
-/// 2. The option that the container last had on that network, or the rule of its former name.
+/// 2. The option that the container last had on that network.
 /// 3. The container's label. It is last because it may come from the image.
 ///
 /// @param rules by the endpoint's key; empty for an open endpoint

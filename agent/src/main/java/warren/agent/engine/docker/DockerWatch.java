@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
@@ -84,7 +85,7 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
             DockerApi docker,
             Attachments attachments,
             OwnDescriptions descriptions,
-            RuleKeeper keeper,
+            KeptRules kept,
             Executor background,
             Runnable wakeLoop,
             Loop.Work<Boolean> reconcileNetworks) {
@@ -96,8 +97,8 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
         this.inventory =
                 new DockerInventory(
                         docker, background, this::post, () -> runNanos, this::published);
-        this.kept = keeper.kept();
-        inventory.onInspection(keeper::inspected);
+        this.kept = kept;
+        inventory.onInspection(this::keepOptions);
         this.recovery = new DockerRecovery(docker, attachments, background);
         this.subscription =
                 new DockerSubscription(
@@ -169,6 +170,21 @@ final class DockerWatch implements Loop.TimerHandler, Closeable {
     private void post(Runnable task) {
         inbox.add(task);
         wakeLoop.run();
+    }
+
+    private void keepOptions(String id, @Nullable DockerContainer container) {
+        if (container == null) {
+            kept.remove(id);
+            return;
+        }
+        container
+                .options()
+                .forEach(
+                        (network, option) -> {
+                            if (option instanceof RuleSetting.Valid(AccessRule rule)) {
+                                kept.put(id, network, rule);
+                            }
+                        });
     }
 
     private void apply(DockerEvent event) {

@@ -15,9 +15,9 @@ import warren.agent.base.store.StateFile;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.RuleFile;
 
-/// `docker-rules`: the last option `warren.allow` that each container had on each network, or the
-/// rule of its former name. Docker forgets the option when it reconnects a container. Networks are
-/// identified by name, because Compose recreates them. Confined to the Docker loop.
+/// `docker-rules`: the last option `warren.allow` that each container had on each network. Docker
+/// forgets the option when it reconnects a container. Networks are identified by name, because
+/// Compose recreates them. Confined to the Docker loop.
 final class KeptRules {
 
     private final StateFile<Map<String, Map<String, AccessRule>>> file;

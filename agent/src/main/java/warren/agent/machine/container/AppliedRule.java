@@ -7,9 +7,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param name the name for which the network has the rule, or [#DEFAULT]; null for the container's
 ///     own rule
-public record AppliedRule(AccessRule rule, @Nullable String name) {
+/// @param isFormer whether the container no longer has that name
+public record AppliedRule(AccessRule rule, @Nullable String name, boolean isFormer) {
     /// The name of a network's rule for everything that has no other rule.
     public static final String DEFAULT = "*";
+
+    public AppliedRule(AccessRule rule, @Nullable String name) {
+        this(rule, name, false);
+    }
 
     public boolean isOwn() {
         return name == null;

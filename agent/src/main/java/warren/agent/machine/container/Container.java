@@ -46,7 +46,7 @@ public record Container(
     /// The name prefix of container ends that wait on the host for an engine.
     private static final String WAITING_PREFIX = "wx";
 
-    /// Starts the names of containers that a CNI runtime attached.
+    /// Starts the names of containers that a CNI runtime attached: `cni:NETWORK/ID/INTERFACE`.
     public static final String CNI_PREFIX = "cni:";
 
     private static final int HASH_BYTES = 5;
@@ -119,6 +119,14 @@ public record Container(
 
     public boolean isCni() {
         return name.startsWith(CNI_PREFIX);
+    }
+
+    /// The ID by which its engine knows it, which survives a rename or a restart. Empty without an
+    /// engine, and until Docker has reported it.
+    public String engineId() {
+        return isCni()
+                ? name.substring(name.indexOf('/') + 1).replaceFirst("/.*", "")
+                : names.dockerId();
     }
 
     /// Whether this is the namespace that forwards to an [ExposedMachine].

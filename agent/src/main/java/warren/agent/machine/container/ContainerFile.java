@@ -76,6 +76,9 @@ public final class ContainerFile {
         names.links().forEach(tree.putObject("links")::put);
         names.engineNames().forEach(tree.putArray("engineNames")::add);
         write(names.data(), tree.putObject("data"));
+        if (!names.dockerId().isEmpty()) {
+            tree.put("dockerId", names.dockerId());
+        }
         ComposeProject project = names.project();
         if (!project.equals(ComposeProject.NONE)) {
             tree.putObject("compose")
@@ -97,7 +100,8 @@ public final class ContainerFile {
                 new ComposeProject(
                         tree.at("/compose/project").stringValue(""),
                         tree.at("/compose/service").stringValue("")),
-                data(tree.path("data")));
+                data(tree.path("data")),
+                tree.path("dockerId").stringValue(""));
     }
 
     private static void write(DataSet data, ObjectNode tree) {

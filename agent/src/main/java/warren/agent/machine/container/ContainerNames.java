@@ -16,6 +16,7 @@ import warren.cluster.node.NamedAddress;
 /// @param links names that only this container sees (`--link`), each with the name it stands for
 /// @param engineNames names that this container must look up in its engine, because they belong to
 ///     other containers on its non-Warren networks
+/// @param dockerId the container's ID; empty unless Docker has reported it
 public record ContainerNames(
         String title,
         List<String> aliases,
@@ -24,7 +25,8 @@ public record ContainerNames(
         Map<String, String> links,
         Set<String> engineNames,
         ComposeProject project,
-        DataSet data) {
+        DataSet data,
+        String dockerId) {
     public ContainerNames {
         aliases = List.copyOf(aliases);
         links = Map.copyOf(links);
@@ -44,12 +46,13 @@ public record ContainerNames(
                 Map.of(),
                 Set.of(),
                 ComposeProject.NONE,
-                DataSet.NONE);
+                DataSet.NONE,
+                "");
     }
 
     public ContainerNames with(DataSet next) {
         return new ContainerNames(
-                title, aliases, network, availability, links, engineNames, project, next);
+                title, aliases, network, availability, links, engineNames, project, next, dockerId);
     }
 
     /// The container's name and aliases as DNS has them, without those that DNS cannot have.

@@ -24,8 +24,10 @@ import warren.net.IpAddress;
 /// first of these that exists applies:
 ///
 /// 1. The network's rules for any of the container's names.
-/// 2. The container's own rule.
-/// 3. The network's rule for `*`.
+/// 2. The rules for the names under which it was last protected, so that `docker rename db db-old`
+///    does not open the old database.
+/// 3. The container's own rule.
+/// 4. The network's rule for `*`.
 ///
 /// Immutable.
 ///
@@ -34,9 +36,23 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
     public static final NetworkRules NONE = new NetworkRules(OverlayNetwork.DEFAULT, Map.of());
 
     /// @param rules by the name that they protect
-    public record Network(String name, Map<String, AccessRule> rules) {
+    /// @param formerNames by [Container#engineId]
+    public record Network(
+            String name, Map<String, AccessRule> rules, Map<String, List<String>> formerNames) {
         private boolean hasRulesForNames() {
             return rules.size() > (rules.containsKey(AppliedRule.DEFAULT) ? 1 : 0);
+        }
+
+        private List<AppliedRule> rulesFor(ContainerNames names, String id) {
+            List<AppliedRule> current = rulesFor(names);
+            return current.isEmpty()
+                    ? formerNames.getOrDefault(id, List.of()).stream()
+                            .flatMap(
+                                    it ->
+                                            Stream.ofNullable(rules.get(it))
+                                                    .map(rule -> new AppliedRule(rule, it, true)))
+                            .toList()
+                    : current;
         }
 
         /// A rule can name a container in the same ways as a rule's entry can.
@@ -63,10 +79,12 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
     }
 
     /// @param nameOf the name of the network with a number; null if the network has none
+    /// @param formerNames [Network#formerNames], by the network's name
     public static NetworkRules of(
             OverlayNetwork overlay,
             List<NetworkEntry.Rule> rules,
-            IntFunction<@Nullable String> nameOf) {
+            IntFunction<@Nullable String> nameOf,
+            Map<String, Map<String, List<String>>> formerNames) {
         Map<String, Map<String, AccessRule>> byNetwork = new HashMap<>();
         for (NetworkEntry.Rule each : rules) {
             byNetwork
@@ -78,7 +96,8 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
             String name = nameOf.apply(number);
             Map<String, AccessRule> own = name == null ? null : byNetwork.get(name);
             if (name != null && own != null) {
-                networks.put(number, new Network(name, own));
+                networks.put(
+                        number, new Network(name, own, formerNames.getOrDefault(name, Map.of())));
             }
         }
         return networks.isEmpty() ? NONE : new NetworkRules(overlay, networks);
@@ -103,23 +122,11 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
         return container.rulePending()
                         || (container.isUnnamed() && network != null && network.hasRulesForNames())
                 ? Protection.PENDING
-                : protection(network, container.names(), container.rule());
+                : protection(network, container.names(), container.engineId(), container.rule());
     }
 
     public Protection protection(Device device) {
-        return protection(networkAt(device.address()), ContainerNames.of(device.name()), null);
-    }
-
-    /// The rule of a network for a container that has only this name; null if there is none. If
-    /// several rules apply, the result admits nothing, because one rule cannot express them all.
-    public @Nullable AccessRule ruleFor(String name, int network) {
-        Network found = networks.get(network);
-        List<AppliedRule> rules =
-                found == null ? List.of() : found.rulesFor(ContainerNames.of(name));
-        if (rules.isEmpty()) {
-            return null;
-        }
-        return rules.size() == 1 ? rules.getFirst().rule() : AccessRule.CLOSED;
+        return protection(networkAt(device.address()), ContainerNames.of(device.name()), "", null);
     }
 
     /// The name by which the entries of a container's rules can mean its network, as in
@@ -130,14 +137,17 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
         return own.isEmpty() && network != null ? network.name : own;
     }
 
-    private @Nullable Network networkAt(IpAddress address) {
+    /// Null unless the network of the address has rules.
+    public @Nullable Network networkAt(IpAddress address) {
         return networks.isEmpty() ? null : networks.get(overlay.around(address).number());
     }
 
     private static Protection protection(
-            @Nullable Network network, ContainerNames names, @Nullable AccessRule own) {
+            @Nullable Network network, ContainerNames names, String id, @Nullable AccessRule own) {
         List<AppliedRule> named =
-                network != null && network.hasRulesForNames() ? network.rulesFor(names) : List.of();
+                network != null && network.hasRulesForNames()
+                        ? network.rulesFor(names, id)
+                        : List.of();
         if (!named.isEmpty()) {
             return new Protection(named, false);
         }

@@ -74,7 +74,8 @@ class DockerInventoryTest {
                                 Map.of("db", "db", "sql", "db", "old", "db"),
                                 local,
                                 ComposeProject.NONE,
-                                DataSet.NONE),
+                                DataSet.NONE,
+                                "a"),
                         B,
                         new ContainerNames(
                                 "db",
@@ -84,7 +85,8 @@ class DockerInventoryTest {
                                 Map.of(),
                                 local,
                                 ComposeProject.NONE,
-                                DataSet.NONE)),
+                                DataSet.NONE,
+                                "b")),
                 names());
     }
 

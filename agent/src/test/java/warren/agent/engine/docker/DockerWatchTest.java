@@ -48,7 +48,7 @@ class DockerWatchTest extends PluginTest {
                         docker,
                         attachments(),
                         new OwnDescriptions(),
-                        new RuleKeeper(new KeptRules(state(), backup()), attachments(), List::of),
+                        new KeptRules(state(), backup()),
                         requests::add,
                         () -> {},
                         this::reconcile);

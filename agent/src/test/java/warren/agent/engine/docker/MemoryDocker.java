@@ -84,7 +84,7 @@ public final class MemoryDocker implements AutoCloseable {
                         api,
                         attachments,
                         new OwnDescriptions(),
-                        new RuleKeeper(new KeptRules(state, backup), attachments, List::of),
+                        new KeptRules(state, backup),
                         requests::add,
                         () -> {},
                         () -> true);

@@ -44,7 +44,8 @@ final class LocalNamesTest {
                         Map.of(),
                         Set.of(),
                         ComposeProject.NONE,
-                        DataSet.NONE);
+                        DataSet.NONE,
+                        "");
         return new Container(
                 "endpoint-" + name,
                 names,

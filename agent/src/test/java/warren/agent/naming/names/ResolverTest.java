@@ -123,7 +123,8 @@ class ResolverTest implements Resolver.Directory {
                         Map.of(),
                         Set.of(),
                         ComposeProject.NONE,
-                        DataSet.NONE));
+                        DataSet.NONE,
+                        ""));
     }
 
     private static NodeRecord record(String name, int seed, String... blocks) {
@@ -287,7 +288,8 @@ class ResolverTest implements Resolver.Directory {
                                 Map.of("web", "api.v2"),
                                 Set.of("db"),
                                 ComposeProject.NONE,
-                                DataSet.NONE)));
+                                DataSet.NONE,
+                                "")));
         assertEquals("10.100.1.4", resolve("web", "A"));
         assertEquals("forwarded", resolve("db", "A"));
         assertEquals("10.100.1.3", resolve("db.warren", "A"));
@@ -494,7 +496,8 @@ class ResolverTest implements Resolver.Directory {
                         Map.of(),
                         Set.of(),
                         project,
-                        DataSet.NONE));
+                        DataSet.NONE,
+                        ""));
     }
 
     @ParameterizedTest

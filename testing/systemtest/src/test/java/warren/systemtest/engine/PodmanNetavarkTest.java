@@ -114,6 +114,14 @@ final class PodmanNetavarkTest {
             run("--network=warren");
             assertFalse(peer.reaches("other", address()));
             peer.awaitPing("web", address());
+
+            podman("stop --time=0 db");
+            podman("rename db db-old");
+            podman("start db-old");
+            podman("rename db-old db"); // takes effect for Warren only at the next start
+            peer.await("db-old is listed", _ -> peer.warren("containers").out().contains("db-old"));
+            peer.awaitPing("web", address());
+            assertFalse(peer.reaches("other", address()));
         } finally {
             peer.warren("access", "remove", "db").orFail();
         }

@@ -82,11 +82,14 @@ public record Refusal(
         return applied.isOwn()
                 ? ""
                 : ", from `warren access set %s`"
-                        .formatted(ShellText.quote(String.valueOf(applied.name())));
+                                .formatted(ShellText.quote(String.valueOf(applied.name())))
+                        + (applied.isFormer()
+                                ? ", because the container had that name before"
+                                : "");
     }
 
-    /// Adds the ways to admit the client. A network's rule for `*` is left alone, because it also
-    /// protects other containers.
+    /// Adds the ways to admit the client. A network's rule for `*` or for a former name is left
+    /// alone, because it also protects other containers.
     private Diagnosis admit(Diagnosis denied, String condition, String name) {
         String entry = name + Connection.portSuffix(ports);
         boolean closed = applied.rule().entries().isEmpty();
@@ -110,7 +113,9 @@ public record Refusal(
                     : denied;
         }
         String subject =
-                applied.name() == null || applied.name().equals(AppliedRule.DEFAULT)
+                applied.name() == null
+                                || applied.name().equals(AppliedRule.DEFAULT)
+                                || applied.isFormer()
                         ? service
                         : applied.name();
         String rule = closed ? entry : applied.rule().compactText() + "," + entry;
