@@ -47,7 +47,7 @@ public final class ProtectedNames {
 
     private final StateFile<List<Entry>> file;
 
-    /// The oldest first. Replaced when it changes.
+    /// In the order in which the containers last ran. Replaced when it changes.
     private List<Entry> entries;
 
     public ProtectedNames(StateDirectory directory, RuntimeBackup backup) throws IOException {
@@ -121,7 +121,7 @@ public final class ProtectedNames {
                 all.put(entry.key(), new Entry(entry.network, entry.id, names));
             }
         }
-        current.forEach(it -> all.put(it.key(), it));
+        current.forEach(it -> all.putLast(it.key(), it));
         Set<Key> running = current.stream().map(Entry::key).collect(Collectors.toSet());
         Map<String, Integer> stopped = new HashMap<>();
         all.reversed()

@@ -702,6 +702,15 @@ class DevicesTest {
     }
 
     @Test
+    void aLaterNodeDoesNotTakeItsName() throws IOException {
+        String device = api().call(Routes.ADD_DEVICE, named("third")).device().address();
+        agents.join("third", db);
+        agents.pass(Duration.ofSeconds(15));
+
+        assertEquals(device, db.resolve("third"));
+    }
+
+    @Test
     void aLaterContainerTakesItsNameAndIsReported() throws IOException {
         String device = api().call(Routes.ADD_DEVICE, named("third")).device().address();
         agents.join("third", db).attach();

@@ -34,6 +34,7 @@ import warren.agent.machine.host.InterceptedFiles;
 import warren.cluster.node.FastCurves;
 import warren.control.AccessRequest;
 import warren.control.Diagnosis;
+import warren.control.LeaveRequest;
 import warren.control.Routes;
 import warren.control.WhyRequest;
 
@@ -174,6 +175,53 @@ class DockerAccessTest {
         assertEquals(WEB, node.admitted());
         assertEquals(
                 1 + 256, JsonMapper.shared().readTree(node.read(NodeFiles.PROTECTED_NAMES)).size());
+    }
+
+    @Test
+    void aRenamedContainerThatRunsIsRememberedLongest() throws IOException {
+        setNetworkRule("db", "web");
+        run(NOTHING, NOTHING);
+        docker.rename("db", "db-old");
+        for (int i = 0; i < 260; i++) {
+            docker.run("new" + i, NOTHING, List.of("db"), null);
+            inspect();
+            docker.remove("new" + i);
+        }
+        docker.stop("db");
+        inspect();
+        docker.start("db");
+        inspect();
+        assertEquals(WEB, node.admitted());
+
+        node.restart();
+        assertEquals(WEB, node.admitted(), "before the new agent has inspected the container");
+    }
+
+    @Test
+    void aRemainingAliasDoesNotLiftTheRuleOfALostName() throws IOException {
+        setNetworkRule("db", "web");
+        setNetworkRule("postgres", "*");
+        docker.run("db", NOTHING, List.of("postgres"), null);
+        inspect();
+        docker.rename("db", "db-old");
+        inspect();
+        assertEquals(WEB, node.admitted());
+
+        setNetworkRule("db-old", "backup");
+        assertEquals(Set.of("backup"), node.admitted());
+    }
+
+    @Test
+    void leavingForgetsNoProtectedName() throws IOException {
+        setNetworkRule("db", "web");
+        run(NOTHING, NOTHING);
+        docker.stop("db");
+        inspect();
+        String remembered = node.read(NodeFiles.PROTECTED_NAMES);
+        node.agent.leave(new LeaveRequest(true));
+
+        assertContains("\"db\"", remembered);
+        assertEquals(remembered, node.read(NodeFiles.PROTECTED_NAMES));
     }
 
     @Test

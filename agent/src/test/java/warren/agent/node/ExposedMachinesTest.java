@@ -113,6 +113,24 @@ final class ExposedMachinesTest {
     }
 
     @Test
+    void claimsOfContainersWithDataDoNotHideTheMachine() throws IOException {
+        MemoryContainer nas = nas();
+        var first = new DockerHost(a);
+        var second = new DockerHost(b);
+        try (MemoryDocker one = first.docker;
+                MemoryDocker other = second.docker) {
+            first.up("shop-nas-1", true);
+            one.pass(Duration.ofSeconds(1));
+            pass(15);
+            second.up("blog-nas-1", true);
+            other.pass(Duration.ofSeconds(1));
+            pass(15);
+
+            assertEquals(Set.of(nas.address()), first.resolve("nas"));
+        }
+    }
+
+    @Test
     void aRemovedMachineLeavesNothing() throws IOException {
         MemoryContainer nas = nas();
         pass(5);

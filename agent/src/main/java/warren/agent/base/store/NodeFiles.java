@@ -374,8 +374,8 @@ public record NodeFiles(StateDirectory directory) {
         if (directory.read(DOCKER_STRANDED)
                 == null) { // otherwise those containers keep their rules
             directory.delete(DOCKER_RULES);
-            directory.delete(PROTECTED_NAMES);
         }
+        // PROTECTED_NAMES stays, because renamed containers may return if the node joins again.
         directory.deleteSubdirectory(BACKUP);
         directory.deleteSubdirectory(DESCRIPTIONS);
         TimestampFiles.deleteUnused(directory.path(""));

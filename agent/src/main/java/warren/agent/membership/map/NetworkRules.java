@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +24,10 @@ import warren.net.IpAddress;
 /// The access rules of all networks, which decide the [Protection] of a container or device. The
 /// first of these that exists applies:
 ///
-/// 1. The network's rules for any of the container's names.
-/// 2. The rules for the names under which it was last protected, so that `docker rename db db-old`
-///    does not open the old database.
-/// 3. The container's own rule.
-/// 4. The network's rule for `*`.
+/// 1. The network's rules for any of the container's names. They include the names that it has
+///    lost, so that `docker rename db db-old` does not open the old database.
+/// 2. The container's own rule.
+/// 3. The network's rule for `*`.
 ///
 /// Immutable.
 ///
@@ -43,16 +43,21 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
             return rules.size() > (rules.containsKey(AppliedRule.DEFAULT) ? 1 : 0);
         }
 
+        /// The rules of lost names apply until the container comes under a further rule.
         private List<AppliedRule> rulesFor(ContainerNames names, String id) {
-            List<AppliedRule> current = rulesFor(names);
-            return current.isEmpty()
-                    ? formerNames.getOrDefault(id, List.of()).stream()
-                            .flatMap(
-                                    it ->
-                                            Stream.ofNullable(rules.get(it))
-                                                    .map(rule -> new AppliedRule(rule, it, true)))
-                            .toList()
-                    : current;
+            List<AppliedRule> all = new ArrayList<>(rulesFor(names));
+            List<String> before = formerNames.getOrDefault(id, List.of());
+            List<String> current =
+                    all.stream().map(AppliedRule::name).filter(Objects::nonNull).toList();
+            if (before.containsAll(current)) {
+                for (String lost : before) {
+                    AccessRule rule = rules.get(lost);
+                    if (rule != null && !current.contains(lost)) {
+                        all.add(new AppliedRule(rule, lost, true));
+                    }
+                }
+            }
+            return List.copyOf(all);
         }
 
         /// A rule can name a container in the same ways as a rule's entry can.

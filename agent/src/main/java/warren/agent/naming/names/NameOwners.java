@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.holder.Contest;
@@ -24,10 +25,16 @@ record NameOwners(NetworkMap map, ClaimIndex claims) {
     /// @param entries only those whose node owns the address
     /// @param project the client's Compose project; empty if it has none
     /// @param own that project's service with this name; [ServiceId#NONE] if it has none
-    List<Entry> select(List<Entry> entries, String name, String project, ServiceId own) {
+    /// @param isNode whether an entry is a node's own name, which takes the name from nothing else
+    List<Entry> select(
+            List<Entry> entries,
+            String name,
+            String project,
+            ServiceId own,
+            Predicate<Entry> isNode) {
         List<Entry> holders = ofHolders(entries, name, project, own);
         if (own.equals(ServiceId.NONE)) {
-            return ofFirstKind(holders);
+            return ofFirstKind(holders, isNode);
         }
         return holders.stream()
                 .filter(it -> !own.isNamesakeOf(it.service()) && kindOf(it) == Kind.CONTAINER)
@@ -54,14 +61,16 @@ record NameOwners(NetworkMap map, ClaimIndex claims) {
     }
 
     /// On each network, keeps the entries of the kind that has [#PRECEDENCE].
-    private List<Entry> ofFirstKind(List<Entry> entries) {
+    private List<Entry> ofFirstKind(List<Entry> entries, Predicate<Entry> isNode) {
         if (entries.size() == 1 || entries.stream().allMatch(it -> kindOf(it) == Kind.CONTAINER)) {
             return entries;
         }
         Map<Integer, Integer> first = new HashMap<>();
-        entries.forEach(it -> first.merge(networkOf(it), rank(it), Math::min));
+        entries.stream()
+                .filter(isNode.negate())
+                .forEach(it -> first.merge(networkOf(it), rank(it), Math::min));
         return entries.stream()
-                .filter(it -> Objects.equals(first.get(networkOf(it)), rank(it)))
+                .filter(it -> isNode.test(it) || Objects.equals(first.get(networkOf(it)), rank(it)))
                 .toList();
     }
 
@@ -82,8 +91,12 @@ record NameOwners(NetworkMap map, ClaimIndex claims) {
     private boolean leadsTo(
             Contest contest, Entry entry, String name, List<Contest.Entry> holders) {
         NodeNames node = entry.node();
-        return contest.leadsTo(
-                node.id, node.serviceOf(entry.address(), name), makesClaims(node.id), holders);
+        return kindOf(entry) != Kind.CONTAINER // only containers make claims
+                || contest.leadsTo(
+                        node.id,
+                        node.serviceOf(entry.address(), name),
+                        makesClaims(node.id),
+                        holders);
     }
 
     /// False for a node on version 0.3.0.

@@ -178,7 +178,7 @@ final class NameTable {
         ServiceId own =
                 hasService(project, name) ? ServiceId.hashed(project, name) : ServiceId.NONE;
         return toReplicas(
-                owners().select(entries, name, project, own),
+                owners().select(entries, name, project, own, it -> isNode(it, name)),
                 name,
                 withNodes && own.equals(ServiceId.NONE));
     }

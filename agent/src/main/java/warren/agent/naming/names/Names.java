@@ -353,11 +353,10 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return cause == null ? null : NameProblems.devicesUnserved(cause);
     }
 
-    /// Whether a name leads to several addresses on the network of `address`.
+    /// Whether several addresses on the network of `address` have a name, whatever their health.
     private boolean isShared(String title, IpAddress address) {
         ContainerNetwork network = map.get().cluster().network().around(address);
-        return directory.table().find(NamedAddress.ofTitle(title), network::equals, false).size()
-                > 1;
+        return clients(ClientNames.key(NamedAddress.ofTitle(title)), network).size() > 1;
     }
 
     /// What keeps containers and devices from resolving names, one sentence each.

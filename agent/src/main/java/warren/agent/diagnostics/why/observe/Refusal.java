@@ -15,7 +15,7 @@ import warren.control.text.ShellText;
 ///
 /// @param target the name of the protected container or device
 /// @param service the name that also covers the target's other replicas
-/// @param network the name of the target's network; null if that network cannot have rules
+/// @param network the name of the target's network; null if no rule of that network can help
 /// @param recreatable whether users set the target's own rule with the option `warren.allow`
 public record Refusal(
         String target,
@@ -100,6 +100,14 @@ public record Refusal(
                                     .formatted(AccessRule.OPTION, entry)
                             : "add \"%s\" to the rule (%s)".formatted(entry, AccessRule.OPTION);
             denied = denied.fix(condition + change + ", and recreate " + target);
+        }
+        if (applied.isFormer()) {
+            denied =
+                    denied.fix(
+                            condition
+                                    + "recreate "
+                                    + target
+                                    + ", so that only its present names count");
         }
         if (network == null) {
             return applied.isOwn() && !recreatable

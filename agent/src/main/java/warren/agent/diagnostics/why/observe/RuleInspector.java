@@ -86,12 +86,17 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
         boolean isNamed = network.equals(Names.COMMON_NETWORK) || NetworkEntry.isName(network);
         Container container = map.container(target.address());
         String service = names.serviceNameOf(target.address());
-        return new Refusal(
-                target.title(),
+        String subject =
                 service == null
                         ? NamedAddress.ofTitle(target.title())
-                        : service + "." + target.project(),
-                isNamed ? network : null,
+                        : service + "." + target.project();
+        // Only a further rule replaces that of a former name.
+        boolean isUseless =
+                applied.isFormer() && target.protection().networkRules().contains(subject);
+        return new Refusal(
+                target.title(),
+                subject,
+                isNamed && !isUseless ? network : null,
                 container != null && !container.isExposed(),
                 applied,
                 who,
