@@ -7,15 +7,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.RuntimeBackup;
 import warren.agent.base.store.StateDirectory;
@@ -28,8 +23,8 @@ import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Rule;
 import warren.cluster.network.NetworkTable;
 
-/// `protected-names`: the names whose rules have last protected each container, in case the
-/// container loses those names. Confined to the reconcile loop.
+/// Remembers the names whose rules have last protected each container, in case the container loses
+/// those names. Confined to the reconcile loop.
 public final class ProtectedNames {
     /// Only Docker reports the removal of a container, so this many stopped containers are
     /// remembered for each name. Frequent starts under one name thus displace no other name.
@@ -39,9 +34,23 @@ public final class ProtectedNames {
     private record Key(String network, String id) {}
 
     /// @param names not empty
-    record Entry(String network, String id, List<String> names) {
+    /// @param replaced the names before a further rule replaced that of a lost name. They count
+    ///     again if the further rule is removed
+    record Entry(String network, String id, List<String> names, List<String> replaced) {
         private Key key() {
             return new Key(network, id);
+        }
+
+        private Entry with(List<String> next) {
+            return new Entry(network, id, next, next.containsAll(names) ? replaced : names);
+        }
+
+        private Entry keeping(Predicate<String> hasRule) {
+            List<String> left = names.stream().filter(hasRule).toList();
+            List<String> earlier = replaced.stream().filter(hasRule).toList();
+            return earlier.containsAll(left)
+                    ? new Entry(network, id, earlier, List.of())
+                    : new Entry(network, id, left, earlier);
         }
     }
 
@@ -54,45 +63,16 @@ public final class ProtectedNames {
         backup.protect(
                 directory,
                 NodeFiles.PROTECTED_NAMES,
-                ProtectedNames::parse,
+                ProtectedNamesFile::parse,
                 "first give each renamed container a rule with `warren access set`");
         file =
                 new StateFile<>(
                         directory,
                         NodeFiles.PROTECTED_NAMES,
                         List.of(),
-                        ProtectedNames::parse,
-                        ProtectedNames::encode);
+                        ProtectedNamesFile::parse,
+                        ProtectedNamesFile::encode);
         entries = file.load();
-    }
-
-    /// @throws IllegalArgumentException saying what is wrong
-    static List<Entry> parse(byte[] file) {
-        return StateFile.parseJson(file, all -> elements(all).map(ProtectedNames::entry).toList());
-    }
-
-    private static Entry entry(JsonNode tree) {
-        List<String> names = elements(tree.path("names")).map(JsonNode::stringValue).toList();
-        if (names.isEmpty() || names.stream().anyMatch(Objects::isNull)) {
-            throw new IllegalArgumentException("a container lacks its names");
-        }
-        return new Entry(StateFile.text(tree, "network"), StateFile.text(tree, "id"), names);
-    }
-
-    private static Stream<JsonNode> elements(JsonNode list) {
-        if (!list.isArray()) {
-            throw new IllegalArgumentException("a list is missing");
-        }
-        return list.valueStream();
-    }
-
-    static byte[] encode(List<Entry> entries) {
-        ArrayNode all = JsonMapper.shared().createArrayNode();
-        for (Entry entry : entries) {
-            ObjectNode tree = all.addObject().put("network", entry.network).put("id", entry.id);
-            entry.names.forEach(tree.putArray("names")::add);
-        }
-        return JsonMapper.shared().writeValueAsBytes(all);
     }
 
     List<Entry> entries() {
@@ -107,21 +87,22 @@ public final class ProtectedNames {
         return all;
     }
 
-    /// Notes the rules in force, and forgets the rules that were removed. After a failure to save,
-    /// the names in memory still apply, and the next call tries again.
-    void update(LocalState local, NetworkTable table) {
+    /// Call it before the table's rules are derived.
+    void forgetRemovedRules(NetworkTable table) {
+        replace(
+                entries.stream()
+                        .map(it -> it.keeping(name -> !isRemoved(table, it.network, name)))
+                        .filter(it -> !it.names.isEmpty())
+                        .toList());
+    }
+
+    /// Notes the rules in force. After a failure to save, the names in memory still apply, and the
+    /// next call tries again.
+    void update(LocalState local) {
         List<Entry> current = protectedNow(local);
         SequencedMap<Key, Entry> all = new LinkedHashMap<>();
-        for (Entry entry : entries) {
-            List<String> names =
-                    entry.names.stream()
-                            .filter(it -> !isRemoved(table, entry.network, it))
-                            .toList();
-            if (!names.isEmpty()) {
-                all.put(entry.key(), new Entry(entry.network, entry.id, names));
-            }
-        }
-        current.forEach(it -> all.putLast(it.key(), it));
+        entries.forEach(it -> all.put(it.key(), it));
+        current.forEach(it -> all.putLast(it.key(), all.getOrDefault(it.key(), it).with(it.names)));
         Set<Key> running = current.stream().map(Entry::key).collect(Collectors.toSet());
         Map<String, Integer> stopped = new HashMap<>();
         all.reversed()
@@ -134,11 +115,14 @@ public final class ProtectedNames {
                                                         1,
                                                         Integer::sum)
                                                 > MAX_STOPPED);
-        List<Entry> next = List.copyOf(all.values());
+        replace(List.copyOf(all.values()));
+        file.trySave(entries);
+    }
+
+    private void replace(List<Entry> next) {
         if (!next.equals(entries)) {
             entries = next;
         }
-        file.trySave(entries);
     }
 
     /// A rule that is merely missing may return, as after the loss of the rules' file.
@@ -158,7 +142,7 @@ public final class ProtectedNames {
             if (!names.isEmpty()
                     && !names.contains(AppliedRule.DEFAULT)
                     && !container.engineId().isEmpty()) {
-                found.add(new Entry(network.name(), container.engineId(), names));
+                found.add(new Entry(network.name(), container.engineId(), names, List.of()));
             }
         }
         return found;

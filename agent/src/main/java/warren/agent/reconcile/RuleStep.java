@@ -47,6 +47,7 @@ public final class RuleStep {
     @SuppressWarnings("ReferenceEquality") // the table and the names are replaced
     NetworkRules plan(NetworkTable table, Map<Integer, Definition> used) {
         if (table != planned || !used.equals(plannedUse) || names.entries() != plannedNames) {
+            names.forgetRemovedRules(table);
             plannedNames = names.entries();
             planned = table;
             plannedUse = Map.copyOf(used);
@@ -66,7 +67,7 @@ public final class RuleStep {
 
     /// Call it once the ruleset has the last plan. After a failure, the next call tries again.
     void loaded(LocalState local, List<Diagnosis> found) {
-        names.update(local, planned);
+        names.update(local);
         try {
             if (!rules.isEmpty() || known != null) {
                 trackOpenFlows(local);

@@ -146,6 +146,7 @@ class DockerAccessTest {
         inspect();
         setNetworkRule("db", "backup");
         assertEquals(Set.of("backup"), node.admitted());
+        assertEquals(1, node.agent.daemon().call(Routes.ACCESS).getFirst().matches());
         String why =
                 node.agent.daemon().call(Routes.WHY, new WhyRequest("web", "db-old:80")).jsonText();
         assertContains("had that name before", why);
@@ -209,6 +210,13 @@ class DockerAccessTest {
 
         setNetworkRule("db-old", "backup");
         assertEquals(Set.of("backup"), node.admitted());
+
+        node.restart();
+        Set<String> seen = new TreeSet<>();
+        node.agent.host().filter().onLoad(() -> seen.addAll(node.admitted()));
+        node.agent.daemon().call(Routes.REMOVE_ACCESS, new AccessRequest("db-old", null, null));
+        assertEquals(WEB, node.admitted());
+        assertFalse(seen.contains("guest"), seen::toString);
     }
 
     @Test

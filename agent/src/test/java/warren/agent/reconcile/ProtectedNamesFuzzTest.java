@@ -12,11 +12,11 @@ final class ProtectedNamesFuzzTest {
     void aFileIsRefusedOrSurvivesARoundTrip(byte[] file) {
         List<ProtectedNames.Entry> entries;
         try {
-            entries = ProtectedNames.parse(file);
+            entries = ProtectedNamesFile.parse(file);
         } catch (IllegalArgumentException e) {
             assertNotNull(e.getMessage());
             return;
         }
-        assertEquals(entries, ProtectedNames.parse(ProtectedNames.encode(entries)));
+        assertEquals(entries, ProtectedNamesFile.parse(ProtectedNamesFile.encode(entries)));
     }
 }

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.AppliedRule;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.Protection;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.membership.map.Protections;
@@ -61,7 +63,16 @@ record LocalNames(
         names.addAll(nextMarkers.adoptions());
         for (Container container : attached) {
             byAddress.put(container.address(), container);
-            boolean hasRules = protections.of(container).hasRules();
+            Protection protection = protections.of(container);
+            for (AppliedRule rule : protection.rules()) {
+                if (rule.isFormer()) {
+                    names.add(
+                            new NamedAddress(
+                                    NameEncoding.former(Objects.requireNonNull(rule.name())),
+                                    container.address()));
+                }
+            }
+            boolean hasRules = protection.hasRules();
             if (hasRules) {
                 names.add(new NamedAddress(NameEncoding.PROTECTED, container.address()));
             }

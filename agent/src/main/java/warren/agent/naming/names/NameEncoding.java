@@ -155,6 +155,11 @@ final class NameEncoding {
                 : NameHash.of(key, 12) + RESERVED + WITHHELD;
     }
 
+    /// Marks a container that is under the rule of a name that it has lost.
+    static String former(String name) {
+        return NameHash.of(name, 6) + ".f" + RESERVED;
+    }
+
     /// The inverse of [#withheld], except that a long name remains a hash; null for any other name.
     static @Nullable String withheldKey(String marker) {
         return marker.endsWith(WITHHELD)

@@ -260,6 +260,11 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return directory.table().serviceOf(client);
     }
 
+    /// The containers that have lost a name, but are still under its rule.
+    public List<IpAddress> formerlyNamed(String name, ContainerNetwork network) {
+        return directory.table().all(NameEncoding.former(name), network::equals);
+    }
+
     /// The containers of all nodes that have an access rule.
     public List<IpAddress> withRules() {
         return directory.table().all(NameEncoding.PROTECTED, _ -> true);

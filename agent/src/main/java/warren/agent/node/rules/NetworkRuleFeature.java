@@ -63,7 +63,13 @@ public record NetworkRuleFeature(
             return new NetworkRule(name, network, allow, null);
         }
         ContainerNetwork on = find(network);
-        return new NetworkRule(name, network, allow, on == null ? 0 : choice.count(name, on));
+        return new NetworkRule(
+                name,
+                network,
+                allow,
+                on == null
+                        ? 0
+                        : choice.count(name, on) + choice.names().formerlyNamed(name, on).size());
     }
 
     /// Null if the network was removed or is disabled.
