@@ -163,7 +163,7 @@ final class FirewallProductsTest {
         a.machine().sh("ufw allow Warren; ufw --force enable");
         startCluster();
         assertWorks();
-        b.assertWhyPasses("b reaches ca", CA);
+        b.assertWhyPasses("b reaches " + CA, CA);
         openVxlan("ufw");
         openServedPort("ufw");
         a.machine().sh("ufw delete allow Warren; ufw deny 51000:52000/udp");
@@ -237,7 +237,7 @@ final class FirewallProductsTest {
         a.machine().sh("ufw --force enable");
         startCluster();
         assertWorks();
-        b.assertWhyPasses("b reaches ca", CA);
+        b.assertWhyPasses("b reaches " + CA, CA);
     }
 
     @Test
