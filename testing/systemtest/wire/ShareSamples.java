@@ -61,7 +61,8 @@ public final class ShareSamples {
                             Map.of(),
                             Set.of(),
                             project,
-                            DataSet.NONE);
+                            DataSet.NONE,
+                            "");
             var container = new Container("id", names, Path.of("/"), null, address, "eth0");
             var published =
                     NameEncoding.encode(container, Set.of()).stream().map(NamedAddress::name);
