@@ -151,6 +151,7 @@ class DockerAccessTest {
                 node.agent.daemon().call(Routes.WHY, new WhyRequest("web", "db-old:80")).jsonText();
         assertContains("had that name before", why);
         assertContains("warren access set db-old 'backup,web:80'", why);
+        assertFalse(why.contains("recreate"), "db-old has no rule, so it would start open: " + why);
 
         node.agent.daemon().call(Routes.REMOVE_ACCESS, new AccessRequest("db", null, null));
         setNetworkRule("db", "web");
@@ -217,6 +218,24 @@ class DockerAccessTest {
         node.agent.daemon().call(Routes.REMOVE_ACCESS, new AccessRequest("db-old", null, null));
         assertEquals(WEB, node.admitted());
         assertFalse(seen.contains("guest"), seen::toString);
+    }
+
+    @Test
+    void whyAdvisesRecreatingOnlyIfThePresentNameHasARule() throws IOException {
+        setNetworkRule("db", "web");
+        setNetworkRule("postgres", "web,backup");
+        docker.run("db", NOTHING, List.of("postgres"), null);
+        inspect();
+        docker.rename("db", "postgres");
+        inspect();
+
+        String why =
+                node.agent
+                        .daemon()
+                        .call(Routes.WHY, new WhyRequest("backup", "postgres:80"))
+                        .jsonText();
+        assertContains("recreate postgres", why);
+        assertFalse(why.contains("warren access set postgres"), why);
     }
 
     @Test

@@ -101,13 +101,13 @@ public record Refusal(
                             : "add \"%s\" to the rule (%s)".formatted(entry, AccessRule.OPTION);
             denied = denied.fix(condition + change + ", and recreate " + target);
         }
-        if (applied.isFormer()) {
-            denied =
-                    denied.fix(
-                            condition
-                                    + "recreate "
-                                    + target
-                                    + ", so that only its present names count");
+        if (network == null && applied.isFormer()) {
+            // The present name has a rule too, so a new container does not start open.
+            return denied.fix(
+                    condition
+                            + "recreate "
+                            + target
+                            + ", so that only the rules for its present names apply");
         }
         if (network == null) {
             return applied.isOwn() && !recreatable
