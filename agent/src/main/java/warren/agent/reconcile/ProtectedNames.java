@@ -59,6 +59,9 @@ public final class ProtectedNames {
     /// In the order in which the containers last ran. Replaced when it changes.
     private List<Entry> entries;
 
+    /// The running containers that [#entries] is known to include.
+    private List<Entry> noted = List.of();
+
     public ProtectedNames(StateDirectory directory, RuntimeBackup backup) throws IOException {
         backup.protect(
                 directory,
@@ -89,6 +92,7 @@ public final class ProtectedNames {
 
     /// Call it before the table's rules are derived.
     void forgetRemovedRules(NetworkTable table) {
+        noted = List.of();
         replace(
                 entries.stream()
                         .map(it -> it.keeping(name -> !isRemoved(table, it.network, name)))
@@ -100,6 +104,14 @@ public final class ProtectedNames {
     /// next call tries again.
     void update(LocalState local) {
         List<Entry> current = protectedNow(local);
+        if (!current.equals(noted)) {
+            noted = current;
+            merge(current);
+        }
+        file.trySave(entries);
+    }
+
+    private void merge(List<Entry> current) {
         SequencedMap<Key, Entry> all = new LinkedHashMap<>();
         entries.forEach(it -> all.put(it.key(), it));
         current.forEach(it -> all.putLast(it.key(), all.getOrDefault(it.key(), it).with(it.names)));
@@ -116,7 +128,6 @@ public final class ProtectedNames {
                                                         Integer::sum)
                                                 > MAX_STOPPED);
         replace(List.copyOf(all.values()));
-        file.trySave(entries);
     }
 
     private void replace(List<Entry> next) {

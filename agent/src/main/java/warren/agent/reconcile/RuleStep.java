@@ -46,12 +46,16 @@ public final class RuleStep {
     /// @param used the networks for which this node uses subnets, even if they have been removed
     @SuppressWarnings("ReferenceEquality") // the table and the names are replaced
     NetworkRules plan(NetworkTable table, Map<Integer, Definition> used) {
-        if (table != planned || !used.equals(plannedUse) || names.entries() != plannedNames) {
-            names.forgetRemovedRules(table);
-            plannedNames = names.entries();
+        boolean tableChanged = table != planned || !used.equals(plannedUse);
+        if (tableChanged) {
             planned = table;
             plannedUse = Map.copyOf(used);
-            rules = NetworkRules.of(overlay, table.rules(), this::nameOf, names.byNetwork());
+            rules = NetworkRules.of(overlay, table.rules(), this::nameOf);
+            names.forgetRemovedRules(table);
+        }
+        if (tableChanged || names.entries() != plannedNames) {
+            plannedNames = names.entries();
+            rules = rules.withFormerNames(names.byNetwork());
         }
         return rules;
     }

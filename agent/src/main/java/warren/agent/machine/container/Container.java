@@ -124,9 +124,12 @@ public record Container(
     /// The ID by which its engine knows it, which survives a rename or a restart. Empty without an
     /// engine, and until Docker has reported it.
     public String engineId() {
-        return isCni()
-                ? name.substring(name.indexOf('/') + 1).replaceFirst("/.*", "")
-                : names.dockerId();
+        if (!isCni()) {
+            return names.dockerId();
+        }
+        int start = name.indexOf('/') + 1;
+        int end = name.indexOf('/', start);
+        return name.substring(start, end < 0 ? name.length() : end);
     }
 
     /// Whether this is the namespace that forwards to an [ExposedMachine].

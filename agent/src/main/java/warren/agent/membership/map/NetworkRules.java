@@ -32,21 +32,23 @@ import warren.net.IpAddress;
 /// Immutable.
 ///
 /// @param networks by their number; only the networks that have rules
-public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> networks) {
-    public static final NetworkRules NONE = new NetworkRules(OverlayNetwork.DEFAULT, Map.of());
+/// @param formerNames by the network's name, and then by [Container#engineId]
+public record NetworkRules(
+        OverlayNetwork overlay,
+        Map<Integer, Network> networks,
+        Map<String, Map<String, List<String>>> formerNames) {
+    public static final NetworkRules NONE =
+            new NetworkRules(OverlayNetwork.DEFAULT, Map.of(), Map.of());
 
     /// @param rules by the name that they protect
-    /// @param formerNames by [Container#engineId]
-    public record Network(
-            String name, Map<String, AccessRule> rules, Map<String, List<String>> formerNames) {
+    public record Network(String name, Map<String, AccessRule> rules) {
         private boolean hasRulesForNames() {
             return rules.size() > (rules.containsKey(AppliedRule.DEFAULT) ? 1 : 0);
         }
 
         /// The rules of lost names apply until the container comes under a further rule.
-        private List<AppliedRule> rulesFor(ContainerNames names, String id) {
+        private List<AppliedRule> rulesFor(ContainerNames names, List<String> before) {
             List<AppliedRule> all = new ArrayList<>(rulesFor(names));
-            List<String> before = formerNames.getOrDefault(id, List.of());
             List<String> current =
                     all.stream().map(AppliedRule::name).filter(Objects::nonNull).toList();
             if (before.containsAll(current)) {
@@ -84,12 +86,10 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
     }
 
     /// @param nameOf the name of the network with a number; null if the network has none
-    /// @param formerNames [Network#formerNames], by the network's name
     public static NetworkRules of(
             OverlayNetwork overlay,
             List<NetworkEntry.Rule> rules,
-            IntFunction<@Nullable String> nameOf,
-            Map<String, Map<String, List<String>>> formerNames) {
+            IntFunction<@Nullable String> nameOf) {
         Map<String, Map<String, AccessRule>> byNetwork = new HashMap<>();
         for (NetworkEntry.Rule each : rules) {
             byNetwork
@@ -101,11 +101,24 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
             String name = nameOf.apply(number);
             Map<String, AccessRule> own = name == null ? null : byNetwork.get(name);
             if (name != null && own != null) {
-                networks.put(
-                        number, new Network(name, own, formerNames.getOrDefault(name, Map.of())));
+                networks.put(number, new Network(name, own));
             }
         }
-        return networks.isEmpty() ? NONE : new NetworkRules(overlay, networks);
+        return networks.isEmpty() ? NONE : new NetworkRules(overlay, networks, Map.of());
+    }
+
+    public NetworkRules withFormerNames(Map<String, Map<String, List<String>>> names) {
+        return isEmpty() ? this : new NetworkRules(overlay, networks, names);
+    }
+
+    /// The names whose rules have last protected a container.
+    List<String> formerNames(Container container) {
+        Network network = networkAt(container.address());
+        return network == null
+                ? List.of()
+                : formerNames
+                        .getOrDefault(network.name, Map.of())
+                        .getOrDefault(container.engineId(), List.of());
     }
 
     /// A rule in the syntax of a later version closes its containers.
@@ -127,11 +140,12 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
         return container.rulePending()
                         || (container.isUnnamed() && network != null && network.hasRulesForNames())
                 ? Protection.PENDING
-                : protection(network, container.names(), container.engineId(), container.rule());
+                : protection(network, container.names(), formerNames(container), container.rule());
     }
 
     public Protection protection(Device device) {
-        return protection(networkAt(device.address()), ContainerNames.of(device.name()), "", null);
+        return protection(
+                networkAt(device.address()), ContainerNames.of(device.name()), List.of(), null);
     }
 
     /// The name by which the entries of a container's rules can mean its network, as in
@@ -148,10 +162,13 @@ public record NetworkRules(OverlayNetwork overlay, Map<Integer, Network> network
     }
 
     private static Protection protection(
-            @Nullable Network network, ContainerNames names, String id, @Nullable AccessRule own) {
+            @Nullable Network network,
+            ContainerNames names,
+            List<String> formerNames,
+            @Nullable AccessRule own) {
         List<AppliedRule> named =
                 network != null && network.hasRulesForNames()
-                        ? network.rulesFor(names, id)
+                        ? network.rulesFor(names, formerNames)
                         : List.of();
         if (!named.isEmpty()) {
             return new Protection(named, false);

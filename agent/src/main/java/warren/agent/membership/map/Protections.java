@@ -9,7 +9,7 @@ import warren.agent.machine.container.Protection;
 import warren.agent.machine.device.Device;
 
 /// The [Protection] of this node's containers and devices. Several steps of each pass need it, so
-/// it is derived only when a container or the rules change. Immutable.
+/// it is derived only when the rules, the container or its former names change. Immutable.
 ///
 /// @param derived by [Container#name]; empty while no network has rules
 @SuppressWarnings("ReferenceEquality") // containers and rules are replaced when they change
@@ -22,9 +22,18 @@ public record Protections(NetworkRules rules, Map<String, Derived> derived) {
         if (nextRules.isEmpty()) {
             return NONE;
         }
-        Protections known = nextRules == rules ? this : new Protections(nextRules, Map.of());
+        boolean sameRules = nextRules.networks() == rules.networks();
+        Protections fresh = new Protections(nextRules, Map.of());
         Map<String, Derived> all = HashMap.newHashMap(containers.size());
-        containers.forEach(it -> all.put(it.name(), known.derive(it)));
+        for (Container container : containers) {
+            boolean unaffected =
+                    nextRules == rules
+                            || (sameRules
+                                    && nextRules
+                                            .formerNames(container)
+                                            .equals(rules.formerNames(container)));
+            all.put(container.name(), (unaffected ? this : fresh).derive(container));
+        }
         return new Protections(nextRules, all);
     }
 
