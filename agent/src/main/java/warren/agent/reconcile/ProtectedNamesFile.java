@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.reconcile;
 
+import static warren.agent.base.store.StateFile.elements;
+import static warren.agent.base.store.StateFile.optionalElements;
 import static warren.agent.base.store.StateFile.text;
 
 import java.util.List;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -23,7 +24,7 @@ final class ProtectedNamesFile {
     }
 
     private static Entry entry(JsonNode tree) {
-        List<String> names = names(tree.path("names"));
+        List<String> names = elements(tree.path("names")).map(ProtectedNamesFile::name).toList();
         if (names.isEmpty()) {
             throw new IllegalArgumentException("a container lacks its names");
         }
@@ -31,21 +32,14 @@ final class ProtectedNamesFile {
                 text(tree, "network"),
                 text(tree, "id"),
                 names,
-                tree.has("replaced") ? names(tree.path("replaced")) : List.of());
+                optionalElements(tree, "replaced").map(ProtectedNamesFile::name).toList());
     }
 
-    private static List<String> names(JsonNode list) {
-        if (!elements(list).allMatch(JsonNode::isString)) {
+    private static String name(JsonNode name) {
+        if (!name.isString()) {
             throw new IllegalArgumentException("a name is not a string");
         }
-        return list.valueStream().map(JsonNode::stringValue).toList();
-    }
-
-    private static Stream<JsonNode> elements(JsonNode list) {
-        if (!list.isArray()) {
-            throw new IllegalArgumentException("a list is missing");
-        }
-        return list.valueStream();
+        return name.stringValue();
     }
 
     static byte[] encode(List<Entry> entries) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -141,6 +142,19 @@ public final class StateFile<T> {
                     "the field " + field + " is missing or not a string");
         }
         return tree.path(field).stringValue();
+    }
+
+    /// @throws IllegalArgumentException unless the node is a list
+    public static Stream<JsonNode> elements(JsonNode list) {
+        if (!list.isArray()) {
+            throw new IllegalArgumentException("a list is missing or malformed");
+        }
+        return list.valueStream();
+    }
+
+    /// Like [#elements], for a field that may be absent.
+    public static Stream<JsonNode> optionalElements(JsonNode tree, String field) {
+        return tree.has(field) ? elements(tree.path(field)) : Stream.empty();
     }
 
     /// The parser of a text file whose lines each have a key, a space and a value.

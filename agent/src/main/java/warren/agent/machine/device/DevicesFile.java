@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.device;
 
+import static warren.agent.base.store.StateFile.elements;
+import static warren.agent.base.store.StateFile.optionalElements;
 import static warren.agent.base.store.StateFile.text;
 
 import java.time.DateTimeException;
@@ -36,7 +38,9 @@ record DevicesFile(String node, PrivateKey key, List<Device> devices) {
         try {
             JsonNode root = JsonMapper.shared().readTree(file);
             List<Device> devices =
-                    Stream.concat(elements(root.required("devices")), elements(root.path(LIMITED)))
+                    Stream.concat(
+                                    elements(root.required("devices")),
+                                    optionalElements(root, LIMITED))
                             .flatMap(DevicesFile::attachments)
                             .toList();
             List<Device> first = devices.stream().filter(Device::isFirst).toList();
@@ -51,18 +55,11 @@ record DevicesFile(String node, PrivateKey key, List<Device> devices) {
         }
     }
 
-    private static Stream<JsonNode> elements(JsonNode list) {
-        if (!list.isArray() && !list.isMissingNode()) {
-            throw new IllegalArgumentException("not a list of devices");
-        }
-        return list.valueStream();
-    }
-
     private static Stream<Device> attachments(JsonNode tree) {
         Device first = device(tree);
         return Stream.concat(
                 Stream.of(first),
-                elements(tree.path("further"))
+                optionalElements(tree, "further")
                         .map(it -> first.on(text(it, "network"), address(it))));
     }
 

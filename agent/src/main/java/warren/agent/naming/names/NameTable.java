@@ -2,7 +2,6 @@
 package warren.agent.naming.names;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -151,18 +150,12 @@ final class NameTable {
         return index.getOrDefault(key, List.of());
     }
 
-    /// The IPv4 addresses of a name's best replicas on the given networks, local ones first.
-    ///
-    /// @param withNodes whether a node's own name counts
-    synchronized List<IpAddress> find(
-            String name, Predicate<ContainerNetwork> networks, boolean withNodes) {
-        List<Entry> sorted = new ArrayList<>(entries(NameEncoding.key(name)));
-        sorted.sort(
-                Comparator.comparing((Entry it) -> !isLocal(it)).thenComparing(it -> it.node().id));
-        return Selection.BEST.select(toReplicas(counted(sorted, networks), name, withNodes), null);
+    /// Whether a container, device or node on the given networks publishes a name.
+    synchronized boolean has(String name, Predicate<ContainerNetwork> networks) {
+        return entries(NameEncoding.key(name)).stream().anyMatch(it -> counts(it, networks));
     }
 
-    /// Like [#find], but returns the replicas of every rank, in no particular order.
+    /// A name's replicas of every rank, in no particular order.
     ///
     /// @param client its Compose project may hide the services with this name in other projects
     synchronized List<Replica> replicas(String name, Scope.Network client, boolean withNodes) {
@@ -240,7 +233,6 @@ final class NameTable {
     private List<Replica> toReplicas(List<Entry> entries, String name, boolean withNodes) {
         List<Replica> replicas = new ArrayList<>(entries.size());
         for (Entry entry : entries) {
-
             boolean isNode = isNode(entry, name);
             if (withNodes || !isNode) {
                 Readiness state = entry.node().at(entry.address()).readiness();

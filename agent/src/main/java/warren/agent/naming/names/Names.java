@@ -326,7 +326,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
 
     /// Whether a container, device or node on that network has the name.
     public boolean isTaken(String name, ContainerNetwork network) {
-        return !directory.table().find(NamedAddress.ofTitle(name), network::equals, true).isEmpty();
+        return directory.table().has(NamedAddress.ofTitle(name), network::equals);
     }
 
     /// `warren`, the name of a named network, or the subnet of another isolated one.

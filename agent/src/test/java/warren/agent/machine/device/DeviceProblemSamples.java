@@ -18,7 +18,7 @@ public final class DeviceProblemSamples {
         return List.of(
                 DeviceProblems.fileDamaged(
                         Path.of("/var/lib/warren/devices.json"),
-                        new IllegalArgumentException("not a list of devices")),
+                        new IllegalArgumentException("a list is missing or malformed")),
                 DeviceProblems.removalNotSaved(full),
                 DeviceProblems.updateFailed(full),
                 DeviceProblems.addressConflict("laptop", IpAddress.parse("10.100.0.2")));

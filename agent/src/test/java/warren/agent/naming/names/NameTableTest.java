@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.TestNodes;
+import warren.agent.machine.container.ContainerNames;
 import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.map.TestMaps;
@@ -36,6 +37,8 @@ import warren.paths.TunnelHealth;
 
 @ExtendWith(FastCurves.class)
 class NameTableTest {
+    private static final Scope.Network ANY_NETWORK =
+            new Scope.Network(_ -> true, ContainerNames.of(""), false, null);
     private static final List<String> NAMES =
             List.of("web", "db", "db.main", "n2", NameEncoding.STARTING, NameEncoding.UNHEALTHY);
 
@@ -102,12 +105,14 @@ class NameTableTest {
                 Map.of(peer.id(), List.of(new NamedAddress("web", IpAddress.parse("10.100.2.1")))));
         assertEquals(
                 List.of(IpAddress.parse("10.100." + expected + ".1")),
-                table.find("web", _ -> true, false));
+                Selection.BEST.select(table.replicas("web", Scope.DEFAULT_NETWORK, false), null));
     }
 
     private static List<Object> answers(NameTable table) {
         return List.of(
-                NAMES.stream().map(name -> table.find(name, _ -> true, true)).toList(),
+                NAMES.stream()
+                        .map(name -> Set.copyOf(table.replicas(name, ANY_NETWORK, true)))
+                        .toList(),
                 table.hasNamesUnder("main", _ -> true, _ -> true),
                 table.starting(_ -> true),
                 String.valueOf(table.nameOf(IpAddress.parse("10.100.2.1"))));
