@@ -371,7 +371,7 @@
       <id>all</id>
       <properties>
         <test.excludedGroups>soak</test.excludedGroups>
-        <test.profileArgs>-Dwarren.seeds=100 -Dwarren.agents=32 -Dwarren.nats=2 -Dwarren.megabytes=10 -Dwarren.containers=25 -Dwarren.paths=50</test.profileArgs>
+        <test.profileArgs>-Dwarren.seeds=100 -Dwarren.workerSeeds=20 -Dwarren.agents=32 -Dwarren.nats=2 -Dwarren.megabytes=10 -Dwarren.containers=25 -Dwarren.paths=50</test.profileArgs>
       </properties>
     </profile>
     <profile>
@@ -388,7 +388,7 @@
       <properties>
         <test.excludedGroups>kernel,explore</test.excludedGroups>
         <groups>soak,scalable</groups>
-        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50 -Dwarren.runners=10000 -Dwarren.dead=999 -Dwarren.restarts=100 -Dwarren.updates=20 -Dwarren.bulkSeconds=300 -Dwarren.allVariants=true</test.profileArgs>
+        <test.profileArgs>-Dwarren.seeds=5000 -Dwarren.workerSeeds=200 -Dwarren.agents=100 -Dwarren.nats=2 -Dwarren.megabytes=100 -Dwarren.containers=100 -Dwarren.paths=100 -Dwarren.nodes=10 -Dwarren.lookups=100000 -Dwarren.rotations=50 -Dwarren.runners=10000 -Dwarren.dead=999 -Dwarren.restarts=100 -Dwarren.updates=20 -Dwarren.bulkSeconds=300 -Dwarren.allVariants=true</test.profileArgs>
       </properties>
     </profile>
     <profile>

@@ -13,7 +13,7 @@ public final class AbsencesSample {
     public static void printAll() {
         NodeId id = NodeId.parse("0123456789abcdef0123");
         var dropped =
-                List.of(new DroppedMember(id, 1, 2, false), new DroppedMember(id, 3, 4, true));
+                List.of(new DroppedMember(id, 1, 2, false, null), new DroppedMember(id, 3, 4, true, null));
         print("absences", new Absences(Map.of(), dropped).encode());
     }
 }

@@ -56,7 +56,7 @@ final class ExtensionSamples {
                 WireDecoder.initiator(),
                 new JoinResponder(
                         Nodes.CLUSTER,
-                        cluster.epochs().stream().map(Epoch::secret).toList(),
+                        cluster.epochs().stream().map(Epoch::clusterSecret).toList(),
                         RECEIVER,
                         (JoinResponder.Cluster) flat,
                         new Random(2)),

@@ -175,7 +175,7 @@ final class ExtremeJoins {
         Response(Agents.Agent to) throws IOException {
             victim = to.components();
             chain = new Epochs(victim.gossip.keyring().epochs());
-            accepted = chain.secrets();
+            accepted = victim.gossip.keyring().secrets();
             known = new ArrayList<>(victim.gossip.known());
         }
 
@@ -189,7 +189,7 @@ final class ExtremeJoins {
                                     next,
                                     Rotation.sign(
                                             next,
-                                            chain.newest().secret(),
+                                            chain.newest().clusterSecret(),
                                             evicted,
                                             node.identity(),
                                             cluster)));
@@ -234,7 +234,7 @@ final class ExtremeJoins {
         }
 
         @Override
-        public boolean isMember(NodeId id) {
+        public boolean isMember(NodeRecord record) {
             return !known.isEmpty();
         }
 

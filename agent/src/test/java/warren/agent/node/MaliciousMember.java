@@ -87,7 +87,7 @@ final class MaliciousMember {
         }
 
         @Override
-        public boolean isMember(NodeId id) {
+        public boolean isMember(NodeRecord record) {
             return !known.isEmpty();
         }
 

@@ -48,6 +48,7 @@ final class AntiEntropy {
     private final Timers timers;
     private final RandomGenerator random;
     private final RollCalls rollCalls;
+    private final Referrals referrals;
     private final MemberTable.Watcher watcher;
     private long nextNanos;
 
@@ -56,6 +57,7 @@ final class AntiEntropy {
             GossipContext context,
             MemberTable table,
             RollCalls rollCalls,
+            Referrals referrals,
             MemberTable.Watcher watcher) {
         this.self = context.self();
         this.roster = context.roster();
@@ -65,6 +67,7 @@ final class AntiEntropy {
         this.timers = context.timers();
         this.random = context.random();
         this.rollCalls = rollCalls;
+        this.referrals = referrals;
         this.watcher = watcher;
     }
 
@@ -265,14 +268,16 @@ final class AntiEntropy {
     }
 
     private void applyState(MemberEntry from, Entry theirs, long nowNanos) {
-        table.apply(
+        var report =
                 new GossipUpdate.State(
                         theirs.id(),
                         theirs.state(),
                         theirs.sequence(),
                         theirs.incarnation(),
-                        from.id),
-                nowNanos);
+                        from.id);
+        if (referrals.filter(from, report, nowNanos) != null) {
+            table.apply(report, nowNanos);
+        }
     }
 
     /// Whether the peer should learn our view of a node: we know a later incarnation, or the

@@ -3,12 +3,14 @@ package warren.cluster.gossip;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.BoundedMap;
 import warren.cluster.node.DroppedMember;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 
 /// Remembers the nodes whose tombstones were dropped. A member that was away for longer than a
 /// tombstone lasts still lists such nodes. If its peers learned them again, their old claims would
@@ -24,10 +26,12 @@ final class DroppedMembers {
         byId.remove(id);
     }
 
-    /// Whether the node is an ephemeral one that expired.
-    boolean hasExpired(NodeId id) {
-        DroppedMember last = byId.get(id);
-        return last != null && last.expired();
+    /// Whether the node is an ephemeral one that expired, and returns with the rights that it had.
+    boolean hasExpired(NodeRecord record) {
+        DroppedMember last = byId.get(record.id());
+        return last != null
+                && last.expired()
+                && Objects.equals(last.workerTerms(), record.workerTerms());
     }
 
     /// The earliest first.

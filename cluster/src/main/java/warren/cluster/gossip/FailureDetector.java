@@ -24,7 +24,7 @@ final class FailureDetector {
     /// reveals that, so we request one after two such probes in a row, and then after every fourth.
     private static final int MISSES_PER_RECOVERY = 4;
 
-    private record Relay(MemberEntry origin, int number) {}
+    private record Relay(MemberEntry origin, MemberEntry target, int number) {}
 
     private record Ping(MemberEntry target, long sentNanos) {}
 
@@ -81,6 +81,15 @@ final class FailureDetector {
         sender.sendWithUpdates(entry, GossipLayout.PING, number, new WireWriter(64));
     }
 
+    /// Finds out whether a node runs, even if it is outside the ring.
+    void test(MemberEntry entry, long nowNanos) {
+        if (entry.state == MemberState.ALIVE) {
+            probe(entry, nowNanos);
+        } else {
+            ping(entry);
+        }
+    }
+
     /// Sends a node our view of its state, so that it can refute. Rate-limited.
     void notifyState(MemberEntry entry, long nowNanos) {
         if (entry.link().mayNotify(nowNanos)) {
@@ -104,8 +113,13 @@ final class FailureDetector {
 
     void onAck(MemberEntry from, int number, long nowNanos) {
         from.link().ackReceived();
-        MemberEntry target = probes.remove(number);
+        Relay relay = relays.get(number);
         Ping sent = timed.get(number);
+        MemberEntry asked = relay != null ? relay.target : probes.get(number);
+        if (asked != null && !WorkerPolicy.speaksForHealth(from.record, asked.record)) {
+            return;
+        }
+        MemberEntry target = probes.remove(number);
         if (sent != null && sent.target == from) {
             timed.remove(number);
             long allowanceNanos = from.link().ackArrived(sent.sentNanos, target != null, nowNanos);
@@ -117,13 +131,14 @@ final class FailureDetector {
             ownState.improveHealth();
             if (target == from) {
                 from.link().missed = 0;
-            } else if (++target.link().missed % MISSES_PER_RECOVERY == 2) {
+            } else if (++target.link().missed % MISSES_PER_RECOVERY == 2
+                    && WorkerPolicy.speaksForSecrets(target.record)) {
                 outbox.on(new GossipEvent.RecoveryDue(target.record));
             }
             return;
         }
-        Relay relay = relays.remove(number);
         if (relay != null) {
+            relays.remove(number);
             sender.answer(relay.origin, GossipLayout.ACK, relay.number, nowNanos);
         }
     }
@@ -133,7 +148,7 @@ final class FailureDetector {
             return; // unknown here; another helper may know it
         }
         int own = ++lastNumber;
-        relays.put(own, new Relay(from, number));
+        relays.put(own, new Relay(from, target, number));
         sender.answer(target, GossipLayout.PING, own, nowNanos);
     }
 

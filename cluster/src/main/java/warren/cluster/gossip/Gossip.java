@@ -29,8 +29,8 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireWriter;
-import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Eviction;
 import warren.net.IpAddress;
 
@@ -77,7 +77,7 @@ public final class Gossip {
             ClusterId cluster,
             Identity identity,
             NodeRecord own,
-            List<ClusterSecret> secrets,
+            List<? extends EpochSecret> secrets,
             Outbox outbox,
             RandomGenerator random,
             long nowNanos,
@@ -99,7 +99,7 @@ public final class Gossip {
             ClusterId cluster,
             Identity identity,
             NodeRecord own,
-            List<ClusterSecret> secrets,
+            List<? extends EpochSecret> secrets,
             Outbox outbox,
             RandomGenerator random,
             long nowNanos,
@@ -127,7 +127,7 @@ public final class Gossip {
     /// secret that it proved (`tag`) is no longer the newest.
     public void admit(KnownNode joiner, int tag, long nowNanos) {
         NodeId id = joiner.record().id();
-        if (!isEvicted(id) && (isMember(id) || parts.secrets.isNewest(tag))) {
+        if (!isEvicted(id) && (isMember(joiner.record()) || parts.secrets.isNewest(tag))) {
             learn(List.of(joiner), nowNanos);
         }
     }
@@ -185,7 +185,11 @@ public final class Gossip {
     /// Applies a member's answer to our join exchange.
     public void welcomed(JoinAction.Joined joined, long nowNanos) {
         timers.begin(nowNanos);
+        List<MemberEntry> admins = self.record.isWorker() ? roster.admins() : List.of();
         parts.secrets.onJoined(joined, nowNanos);
+        if (admins.stream().anyMatch(it -> roster.get(it.id) == null)) {
+            parts.networks.mirror.start(nowNanos);
+        }
     }
 
     /// Generates the next epoch from `fresh`, 32 bytes of a cryptographically strong generator,
@@ -265,16 +269,27 @@ public final class Gossip {
         return parts.secrets.isEvicted(id);
     }
 
-    /// Whether a node that proves only an older secret may get the newest.
-    public boolean isMember(NodeId id) {
-        MemberEntry entry = roster.get(id);
+    /// Whether a node that proves only an older secret may get the newest, in the role that its
+    /// record states.
+    public boolean isMember(NodeRecord record) {
+        MemberEntry entry = roster.get(record.id());
         if (entry != null) {
-            return entry.state != MemberState.LEFT;
+            return entry.state != MemberState.LEFT && WorkerPolicy.accepts(record, entry.record);
         }
         // Expiry does not revoke access. An eviction does, because it replaces the member list: the
         // evicted node may have made up identities that have expired since.
-        return parts.secrets.vouched.containsKey(id)
-                || (parts.context.dropped().hasExpired(id) && !parts.secrets.holdsEviction());
+        return isVouchedFor(record.id())
+                || (parts.context.dropped().hasExpired(record) && !parts.secrets.holdsEviction());
+    }
+
+    /// See [#vouchFor].
+    public boolean isVouchedFor(NodeId id) {
+        return parts.secrets.vouched.containsKey(id);
+    }
+
+    /// Whether a worker may believe this node's answer in a join exchange.
+    public boolean isKnownAdmin(IdentityKey node) {
+        return parts.secrets.isKnownAdmin(node);
     }
 
     /// Sets the nodes that count as members in join exchanges although they have no record. Like
@@ -299,7 +314,7 @@ public final class Gossip {
             throw new IllegalArgumentException("not a newer record of this node: " + own);
         }
         parts.own.publish(own);
-        parts.secrets.startAnnouncing(nowNanos);
+        parts.announcer.start(nowNanos);
     }
 
     /// Spreads the names of this node's containers, replacing the previous ones. If they do not all
@@ -354,7 +369,7 @@ public final class Gossip {
         }
     }
 
-    /// Merges an entry into [#networks] and spreads it.
+    /// Merges an entry into [#networks] and spreads it. Other nodes ignore a worker's entries.
     public void publishNetwork(NetworkEntry entry, long nowNanos) {
         timers.begin(nowNanos);
         parts.networks.onEntries(null, List.of(entry), nowNanos);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.gossip;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import warren.cluster.gossip.Gossip.Outbox;
 import warren.cluster.node.ClusterId;
@@ -42,5 +44,19 @@ record GossipContext(
                 new GossipSender(cluster, seal, roster, rumours, self, outbox),
                 outbox,
                 random);
+    }
+
+    /// The peers that get changes which only admins can pass on.
+    Set<MemberEntry> neighbours() {
+        Set<MemberEntry> peers = new LinkedHashSet<>(roster.ring());
+        if (!self.record.isWorker()) {
+            peers.addAll(roster.adminRing());
+        }
+        return peers;
+    }
+
+    /// Whether any other node is a listed admin.
+    boolean hasOtherAdmin() {
+        return roster.admins().stream().anyMatch(it -> it.state.isListed());
     }
 }

@@ -6,7 +6,7 @@ import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 
 /// Creates the parts of one node's gossip, each after those it needs, and starts them. If two parts
 /// need each other, the part created first calls the other through an interface that this class
@@ -22,6 +22,11 @@ final class GossipParts {
         @Override
         public boolean admits(NodeId id) {
             return !secrets.isEvicted(id);
+        }
+
+        @Override
+        public void added(MemberEntry entry) {
+            adminSync.introduce(entry);
         }
 
         @Override
@@ -67,6 +72,8 @@ final class GossipParts {
     final Recovery recovery;
     final MemberImport memberImport;
     final Secrets secrets;
+    final SecretAnnouncer announcer;
+    final AdminSync adminSync;
     final GossipReceiver receiver;
     final UnreadableLog unreadable = new UnreadableLog();
 
@@ -75,7 +82,7 @@ final class GossipParts {
             GossipContext context,
             Identity identity,
             RecordJudge verifier,
-            List<ClusterSecret> held,
+            List<? extends EpochSecret> held,
             long nowNanos) {
         this.context = context;
         Watcher watcher = new Watcher();
@@ -86,17 +93,27 @@ final class GossipParts {
         this.deadProbes = new DeadProbes(context, table, detector);
         this.expiry = new EphemeralExpiry(context, table, detector);
         this.rollCalls = new RollCalls(context, own);
-        this.antiEntropy = new AntiEntropy(context, table, rollCalls, watcher);
+        var referrals = new Referrals(context, watcher, detector);
+        this.antiEntropy = new AntiEntropy(context, table, rollCalls, referrals, watcher);
         this.names = new NameExchange(context, identity, verifier, antiEntropy, watcher);
         this.networks = new NetworkExchange(context);
         this.initialSync = new InitialSync(context, detector, antiEntropy);
         this.collisions = new ClaimCollisions(context);
         this.recovery = new Recovery(context, table, deadProbes);
         this.memberImport = new MemberImport(context, table, rollCalls, detector);
-        this.secrets = new Secrets(context, table, memberImport, held);
+        this.secrets = new Secrets(context, table, memberImport, detector, held);
+        this.announcer = new SecretAnnouncer(context, secrets);
+        this.adminSync = new AdminSync(context, detector, antiEntropy, networks);
         var updates =
                 new UpdateHandler(
-                        verifier, table, secrets, antiEntropy, rollCalls, names, unreadable);
+                        verifier,
+                        table,
+                        secrets,
+                        antiEntropy,
+                        rollCalls,
+                        referrals,
+                        names,
+                        unreadable);
         this.receiver = new GossipReceiver(this, updates);
     }
 
@@ -106,7 +123,8 @@ final class GossipParts {
         new Tombstones(context, table).start(nowNanos);
         antiEntropy.start(nowNanos);
         recovery.start(nowNanos);
-        secrets.startAnnouncing(nowNanos);
+        announcer.start(nowNanos);
+        adminSync.start(nowNanos);
         context.rumours().spreadRecord(context.self());
         rounds.schedule();
     }

@@ -138,6 +138,14 @@ final class GossipReceiver {
 
     private @Nullable GossipDrop dispatch(
             MemberEntry from, int number, GossipDatagram datagram, long nowNanos) {
+        WorkerPolicy.Decision decision = WorkerPolicy.decide(from.record, datagram);
+        boolean believed = decision == WorkerPolicy.Decision.ACCEPT;
+        if (decision == WorkerPolicy.Decision.ASK_ADMIN) {
+            if (datagram instanceof GossipDatagram.NetworkEntries(List<NetworkEntry> entries)) {
+                networks.askAdmin(entries, nowNanos);
+            }
+            return null;
+        }
         switch (datagram) {
             case GossipDatagram.Ping(List<GossipUpdate> received) -> {
                 updates.apply(from, received, nowNanos);
@@ -164,7 +172,7 @@ final class GossipReceiver {
             case GossipDatagram.SyncWant(List<NodeId> ids) ->
                     antiEntropy.onWant(from, ids, nowNanos);
             case GossipDatagram.NameBuckets(int[] buckets) ->
-                    names.onBuckets(from, buckets, nowNanos);
+                    names.onBuckets(from, buckets, believed, nowNanos);
             case GossipDatagram.NameOffers(List<GossipUpdate> offers) ->
                     names.onOffers(from, offers, nowNanos);
             case GossipDatagram.NameWant(List<GossipDatagram.PageId> pages) ->
@@ -172,7 +180,7 @@ final class GossipReceiver {
             case GossipDatagram.NamePush(List<GossipUpdate> pushed) ->
                     updates.applyPushed(from, pushed, nowNanos);
             case GossipDatagram.NetworkDigest(boolean reply, int[] buckets) ->
-                    networks.onDigest(from, reply, buckets, nowNanos);
+                    networks.onDigest(from, reply, buckets, believed, nowNanos);
             case GossipDatagram.NetworkEntries(List<NetworkEntry> entries) ->
                     networks.onEntries(from, entries, nowNanos);
             case GossipDatagram.Malformed malformed -> {

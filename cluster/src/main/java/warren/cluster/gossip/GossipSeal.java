@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireWriter;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.PairKeys;
 import warren.wireguard.Blake2s;
 
@@ -18,16 +18,16 @@ import warren.wireguard.Blake2s;
 class GossipSeal {
     private final Identity identity;
     private final Blake2s blake = new Blake2s();
-    private List<ClusterSecret> secrets;
+    private List<EpochSecret> secrets;
 
-    GossipSeal(Identity identity, List<ClusterSecret> secrets) {
+    GossipSeal(Identity identity, List<? extends EpochSecret> secrets) {
         this.identity = identity;
         this.secrets = List.copyOf(secrets);
     }
 
     /// Replaces the secrets. The caller must clear each member's cached pair keys
     /// with [MemberEntry#forgetKeys].
-    void replace(List<ClusterSecret> newSecrets) {
+    void replace(List<? extends EpochSecret> newSecrets) {
         secrets = List.copyOf(newSecrets);
     }
 
@@ -88,7 +88,7 @@ class GossipSeal {
     }
 
     boolean holds(int tag) {
-        for (ClusterSecret secret : secrets) {
+        for (EpochSecret secret : secrets) {
             if (secret.tag() == tag) {
                 return true;
             }
@@ -102,7 +102,7 @@ class GossipSeal {
         if (holds(to.newest())) {
             return to.newest();
         }
-        for (ClusterSecret secret : secrets) {
+        for (EpochSecret secret : secrets) {
             if (to.record.content().epochs().contains(secret.tag())) {
                 return secret.tag();
             }
@@ -115,7 +115,7 @@ class GossipSeal {
         if (known != null) {
             return known;
         }
-        for (ClusterSecret secret : secrets) {
+        for (EpochSecret secret : secrets) {
             if (secret.tag() == tag) {
                 PairKeys keys = PairKeys.derive(secret, identity, peer.record);
                 peer.link().keys.put(tag, keys);

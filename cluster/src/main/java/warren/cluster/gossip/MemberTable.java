@@ -3,6 +3,7 @@ package warren.cluster.gossip;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.Gossip.Outbox;
 import warren.cluster.node.ClusterId;
@@ -58,6 +59,9 @@ final class MemberTable {
 
         /// Whether an unknown node may be added.
         boolean admits(NodeId id);
+
+        /// A node that was unknown has been added, and other members may lack it.
+        void added(MemberEntry entry);
 
         /// A node is now alive that was unknown, dead or forgotten before, or that had left.
         void appeared(MemberEntry entry);
@@ -382,7 +386,9 @@ final class MemberTable {
                 entry == null
                         || (entry.record.identity().equals(record.identity())
                                 && record.replaces(entry.record));
-        return isNew && verifier.isGenuine(record);
+        return isNew
+                && WorkerPolicy.accepts(record, entry == null ? null : entry.record)
+                && verifier.isGenuine(record);
     }
 
     /// If the table is full, drops a departed node. So nodes that a hostile member forged, which
@@ -432,6 +438,7 @@ final class MemberTable {
         }
         if (origin == Origin.RUMOUR && node.incarnation() > 0) {
             spreadRecord(entry);
+            watcher.added(entry);
         }
     }
 
@@ -440,9 +447,9 @@ final class MemberTable {
     private boolean seemsToHaveExpired(KnownNode node) {
         return node.record().isEphemeral()
                 && node.state() != MemberState.ALIVE
-                && (self.sharesAddressesWith(node.record())
-                        || roster.presentPeers().stream()
-                                .anyMatch(it -> it.sharesAddressesWith(node.record())));
+                && Stream.concat(Stream.of(self), roster.presentPeers().stream())
+                        .filter(it -> WorkerPolicy.speaksForHealth(it.record, node.record()))
+                        .anyMatch(it -> it.sharesAddressesWith(node.record()));
     }
 
     /// Adds a tombstone in place of the node that a peer has offered. If the peer sees the node
@@ -521,7 +528,8 @@ final class MemberTable {
                             entry.id,
                             entry.record.sequence(),
                             entry.incarnation,
-                            entry.hasExpired()));
+                            entry.hasExpired(),
+                            entry.record.workerTerms()));
         }
         roster.remove(entry);
         rumours.drop(entry);

@@ -41,7 +41,16 @@ final class NameCatchUp {
         return unconfirmed.isEmpty();
     }
 
+    /// A worker must be able to start while no admin runs, and a mistake affects only its own
+    /// names. The only admin has nobody else to ask.
+    boolean believesWorkers() {
+        return context.self().record.isWorker() || !context.hasOtherAdmin();
+    }
+
     void heard(MemberEntry from, long nowNanos) {
+        if (!isConfirmed() && from.record.isWorker() && !believesWorkers()) {
+            return;
+        }
         lastHeard = from;
         if (waiting) {
             waiting = false;

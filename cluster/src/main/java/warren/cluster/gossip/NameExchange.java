@@ -128,9 +128,12 @@ final class NameExchange {
         }
     }
 
-    void onBuckets(MemberEntry from, int[] theirs, long nowNanos) {
+    /// @param believed whether equal buckets prove that this node is up to date
+    void onBuckets(MemberEntry from, int[] theirs, boolean believed, long nowNanos) {
         List<Integer> differing = SyncTree.differing(tree.nameBuckets(), theirs, context.random());
-        catchUp.compared(differing);
+        if (believed || catchUp.believesWorkers()) {
+            catchUp.compared(differing);
+        }
         List<byte[]> offers = new ArrayList<>();
         for (int number : differing) {
             tree.members(number).forEach(entry -> offers.add(GossipUpdate.offer(entry)));

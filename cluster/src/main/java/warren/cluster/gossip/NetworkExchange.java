@@ -5,8 +5,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +18,7 @@ import warren.cluster.node.LabelledHash;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.net.limit.CounterCeiling;
+import warren.net.limit.TokenBucket;
 
 /// Replicates the [NetworkTable]. Changes are flooded over the ring, and digests repair losses. A
 /// node with an empty table starts no exchange, except to [#catchUp]. Confined to the gossip loop.
@@ -34,10 +35,14 @@ final class NetworkExchange {
 
     private static final long MAX_CATCH_UP_PAUSE = 16 * GossipLayout.CATCH_UP_PAUSE;
 
+    final NetworkMirror mirror;
     private final GossipContext context;
 
     /// The buckets that have matched a peer's reply since the start.
     private final BitSet confirmed = new BitSet();
+
+    /// Limits how often workers can make this node ask an admin.
+    private final TokenBucket questions = new TokenBucket(4, GossipLayout.SECOND / 2);
 
     private NetworkTable table = NetworkTable.EMPTY;
     private int @Nullable [] digest;
@@ -45,6 +50,7 @@ final class NetworkExchange {
 
     NetworkExchange(GossipContext context) {
         this.context = context;
+        this.mirror = new NetworkMirror(context, this);
     }
 
     NetworkTable table() {
@@ -79,11 +85,10 @@ final class NetworkExchange {
     ///
     /// @param from null if this node wrote them
     void onEntries(@Nullable MemberEntry from, List<NetworkEntry> entries, long nowNanos) {
-        List<NetworkEntry> newer =
-                entries.stream()
-                        .filter(entry -> from == null || isPlausible(entry))
-                        .filter(table::isNews)
-                        .toList();
+        List<NetworkEntry> plausible =
+                entries.stream().filter(entry -> from == null || isPlausible(entry)).toList();
+        mirror.onEntries(plausible);
+        List<NetworkEntry> newer = plausible.stream().filter(table::isNews).toList();
         if (newer.isEmpty()) {
             return;
         }
@@ -119,20 +124,19 @@ final class NetworkExchange {
     /// @param preferred a peer that is known to be reachable and current, and is asked first; null
     ///     if there is none
     void catchUp(@Nullable MemberEntry preferred, long pause, long nowNanos) {
-        if (context.roster().all().stream().noneMatch(it -> it.state.isListed())) {
+        if (!context.hasOtherAdmin()) {
             confirmed.set(0, GossipLayout.NETWORK_BUCKETS);
         }
         if (isCurrent()) {
             return;
         }
-        int[] question = digest().clone();
-        question[0] ^= 1; // a peer does not answer a digest that equals its own
+
         List<MemberEntry> asked =
                 preferred != null && pause < MAX_CATCH_UP_PAUSE
                         ? List.of(preferred)
-                        : Roster.sample(CATCH_UP_PEERS, neighbours(), null, context.random());
+                        : Roster.sample(CATCH_UP_PEERS, adminsToAsk(), null, context.random());
         for (MemberEntry peer : asked) {
-            sendDigest(peer, false, question, nowNanos);
+            requestDigest(peer, digest(), nowNanos);
         }
         context.timers()
                 .at(
@@ -141,13 +145,46 @@ final class NetworkExchange {
                                 catchUp(preferred, Math.min(2 * pause, MAX_CATCH_UP_PAUSE), now));
     }
 
+    /// Makes a peer send its digest, and its entries in the buckets that differ from `held`.
+    void requestDigest(MemberEntry peer, int[] held, long nowNanos) {
+        int[] question = held.clone();
+        question[0] ^= 1; // a peer does not answer a digest that equals its own
+        sendDigest(peer, false, question, nowNanos);
+    }
+
+    void replace(NetworkTable copy) {
+        table = copy;
+        digest = null;
+    }
+
+    private Collection<MemberEntry> adminsToAsk() {
+        Roster roster = context.roster();
+        return roster.hasWorkers()
+                ? roster.admins().stream().filter(it -> it.state.isListed()).toList()
+                : neighbours();
+    }
+
+    /// Compares tables with an admin, if a worker has sent entries that are new here.
+    void askAdmin(List<NetworkEntry> reported, long nowNanos) {
+        if (reported.stream().anyMatch(table::isNews) && questions.take(nowNanos)) {
+            MemberEntry admin = context.roster().anyAdmin(context.random());
+            if (admin != null) {
+                compareWith(admin, nowNanos);
+            }
+        }
+    }
+
     boolean isCurrent() {
         return confirmed.cardinality() == GossipLayout.NETWORK_BUCKETS;
     }
 
-    void onDigest(MemberEntry from, boolean reply, int[] theirs, long nowNanos) {
+    /// @param believed whether equal buckets prove that this node is up to date
+    void onDigest(MemberEntry from, boolean reply, int[] theirs, boolean believed, long nowNanos) {
+        if (reply && believed) {
+            mirror.onDigest(theirs);
+        }
         int[] mine = digest();
-        for (int bucket = 0; reply && bucket < mine.length; bucket++) {
+        for (int bucket = 0; reply && believed && bucket < mine.length; bucket++) {
             if (mine[bucket] == theirs[bucket]) {
                 confirmed.set(bucket);
             }
@@ -189,7 +226,7 @@ final class NetworkExchange {
 
     /// The peers to send changes to.
     private Set<MemberEntry> neighbours() {
-        Set<MemberEntry> peers = new LinkedHashSet<>(context.roster().ring());
+        Set<MemberEntry> peers = context.neighbours();
         // InitialSync decides which side starts the handshake with a peer that has not been heard.
         peers.removeIf(peer -> peer.isNew && peer.link().newest == 0);
         return peers;
@@ -207,17 +244,17 @@ final class NetworkExchange {
     private int[] digest() {
         int[] sums = digest;
         if (sums == null) {
-            sums = new int[GossipLayout.NETWORK_BUCKETS];
-            for (NetworkEntry entry : table.entries()) {
-                sums[bucket(entry)] +=
-                        new WireReader(
-                                        LabelledHash.of(
-                                                4,
-                                                "warren network entry",
-                                                NetworkCodec.encode(entry)))
-                                .u32();
-            }
+            sums = digest(table);
             digest = sums;
+        }
+        return sums;
+    }
+
+    static int[] digest(NetworkTable table) {
+        int[] sums = new int[GossipLayout.NETWORK_BUCKETS];
+        for (NetworkEntry entry : table.entries()) {
+            byte[] hash = LabelledHash.of(4, "warren network entry", NetworkCodec.encode(entry));
+            sums[bucket(entry)] += new WireReader(hash).u32();
         }
         return sums;
     }

@@ -18,6 +18,7 @@ final class Recovery {
     private final RandomGenerator random;
     private final Outbox outbox;
     private final DeadProbes deadProbes;
+    private final boolean isAdmin;
     private boolean hasHeard;
     private long heardNanos;
     private boolean alone;
@@ -25,6 +26,7 @@ final class Recovery {
 
     Recovery(GossipContext context, MemberTable table, DeadProbes deadProbes) {
         this.deadProbes = deadProbes;
+        this.isAdmin = !context.self().record.isWorker();
         this.table = table;
         this.roster = context.roster();
         this.timers = context.timers();
@@ -53,7 +55,14 @@ final class Recovery {
         if (alone && !wasAlone) {
             aloneSinceNanos = nowNanos;
         }
-        long share = alone ? 1 : alive + 1L;
+        // Only an exchange between admins can merge their secrets, however many workers there are.
+        long sharing =
+                isAdmin && roster.hasWorkers()
+                        ? roster.admins().stream()
+                                .filter(it -> it.state == MemberState.ALIVE)
+                                .count()
+                        : alive;
+        long share = alone ? 1 : sharing + 1;
         boolean due =
                 silent
                         || (alone
@@ -71,7 +80,7 @@ final class Recovery {
 
     /// Chooses the target of the join exchange. A node that is alone prefers a peer that it still
     /// lists as alive, then a dead peer, then a suspect. Any other node targets only dead peers.
-    /// One request in four names no target, so that the owner tries a seed.
+    /// One request in four names no target, so that the owner tries a seed. Only admins answer.
     private void requestRecovery() {
         MemberEntry lost = alone ? roster.any(MemberState.ALIVE, random) : null;
         if (lost == null) {
@@ -79,6 +88,12 @@ final class Recovery {
         }
         if (lost == null && alone) {
             lost = roster.any(MemberState.SUSPECT, random);
+        }
+        if (lost != null && !WorkerPolicy.speaksForSecrets(lost.record)) {
+            lost =
+                    alone
+                            ? roster.anyAdmin(random)
+                            : roster.anyAdmin(it -> it == MemberState.DEAD, random);
         }
         if (lost != null && random.nextInt(4) != 0) {
             outbox.on(new GossipEvent.RecoveryDue(lost.record));

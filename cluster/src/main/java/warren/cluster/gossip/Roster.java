@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.MemberState;
@@ -33,6 +34,11 @@ final class Roster {
     private final int[] counts = new int[MemberState.values().length + 1];
 
     private @Nullable List<MemberEntry> ring;
+    private @Nullable List<MemberEntry> adminRing;
+    private @Nullable List<MemberEntry> admins;
+
+    /// A node's role never changes.
+    private int workers;
 
     Roster(NodeId self) {
         this.self = self;
@@ -52,7 +58,9 @@ final class Roster {
             insert(present, entry);
         }
         counts[entry.state.code()]++;
-        ring = null;
+        workers += entry.record.isWorker() ? 1 : 0;
+        admins = null;
+        forgetRings();
     }
 
     void remove(MemberEntry entry) {
@@ -65,7 +73,9 @@ final class Roster {
         for (MemberEntry left : entries) { // once per departed node
             table[slot(left.id)] = left;
         }
-        ring = null;
+        workers -= entry.record.isWorker() ? 1 : 0;
+        admins = null;
+        forgetRings();
     }
 
     /// Sets the state of an entry; no other method may.
@@ -75,7 +85,7 @@ final class Roster {
         entry.state = next;
         counts[next.code()]++;
         if (entry.isPresent() != wasPresent) {
-            ring = null;
+            forgetRings();
             if (wasPresent) {
                 present.remove(firstFrom(present, entry.id));
             } else {
@@ -120,10 +130,53 @@ final class Roster {
     List<MemberEntry> ring() {
         List<MemberEntry> peers = ring;
         if (peers == null) {
-            peers = computeRing();
+            peers = computeRing(present);
             ring = peers;
         }
         return peers;
+    }
+
+    boolean hasWorkers() {
+        return workers > 0;
+    }
+
+    int adminCount() {
+        return entries.size() - workers;
+    }
+
+    /// The other admins, in any state.
+    List<MemberEntry> admins() {
+        List<MemberEntry> all = admins;
+        if (all == null) {
+            all = entries.stream().filter(it -> !it.record.isWorker()).toList();
+            admins = all;
+        }
+        return all;
+    }
+
+    /// For an admin: its peers on a ring of admins alone. Empty in a cluster without workers, where
+    /// [#ring] is that ring.
+    List<MemberEntry> adminRing() {
+        if (!hasWorkers()) {
+            return List.of();
+        }
+        List<MemberEntry> peers = adminRing;
+        if (peers == null) {
+            peers = computeRing(admins().stream().filter(MemberEntry::isPresent).toList());
+            adminRing = peers;
+        }
+        return peers;
+    }
+
+    /// A random admin, an alive one if possible; null if every other admin has left.
+    @Nullable MemberEntry anyAdmin(RandomGenerator random) {
+        MemberEntry alive = anyAdmin(it -> it == MemberState.ALIVE, random);
+        return alive != null ? alive : anyAdmin(it -> it != MemberState.LEFT, random);
+    }
+
+    @Nullable MemberEntry anyAdmin(Predicate<MemberState> states, RandomGenerator random) {
+        List<MemberEntry> matching = admins().stream().filter(it -> states.test(it.state)).toList();
+        return matching.isEmpty() ? null : matching.get(random.nextInt(matching.size()));
     }
 
     /// The ring peers to which this node forwards a broadcast from `origin`. If all nodes agree on
@@ -179,13 +232,18 @@ final class Roster {
         return matching.get(random.nextInt(matching.size()));
     }
 
-    private List<MemberEntry> computeRing() {
-        int at = firstFrom(present, self);
+    private void forgetRings() {
+        ring = null;
+        adminRing = null;
+    }
+
+    private List<MemberEntry> computeRing(List<MemberEntry> circle) {
+        int at = firstFrom(circle, self);
         List<MemberEntry> peers = new ArrayList<>();
-        for (int offset : Ring.offsets(present.size() + 1)) {
-            // `present` omits this node, so each later node has the index `position - 1`.
-            int position = Math.floorMod(at + offset, present.size() + 1);
-            peers.add(present.get(position < at ? position : position - 1));
+        for (int offset : Ring.offsets(circle.size() + 1)) {
+            // `circle` omits this node, so each later node has the index `position - 1`.
+            int position = Math.floorMod(at + offset, circle.size() + 1);
+            peers.add(circle.get(position < at ? position : position - 1));
         }
         return Collections.unmodifiableList(peers);
     }

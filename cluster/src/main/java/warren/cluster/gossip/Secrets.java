@@ -8,6 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.Gossip.Outbox;
 import warren.cluster.join.JoinAction;
 import warren.cluster.node.BoundedMap;
@@ -17,12 +19,14 @@ import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.node.WireWriter;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
 import warren.cluster.secret.Rotation;
+import warren.cluster.secret.WorkerChoice;
+import warren.net.limit.TokenBucket;
 
 /// The secrets that this node holds and the evictions it knows. Gets the newest secret from other
 /// members. Confined to the gossip loop. `docs/adr/0012` has the rules and their reasons.
@@ -32,13 +36,8 @@ public final class Secrets {
     /// the secret.
     public static final int MAX_EVICTIONS = 4096;
 
-    private static final long ANNOUNCE_INTERVAL = GossipLayout.SECOND;
     private static final long REQUEST_INTERVAL = GossipLayout.SECOND;
     private static final int MAX_REQUESTED = 64;
-
-    /// How many random members that lack the newest secret are notified in each round of
-    /// announcements, in addition to the ring peers.
-    private static final int EXTRA_TARGETS = 3;
 
     /// Two nodes that have been in touch for this long have the same members, except for those that
     /// are just joining.
@@ -79,25 +78,38 @@ public final class Secrets {
 
     /// @param holder the member that we asked
     /// @param permanent whether the holders reject our secret too
-    private record Declined(NodeRecord holder, long sinceNanos, boolean permanent) {}
+    /// @param rival see [WorkerChoice#RIVAL]
+    private record Declined(NodeRecord holder, long sinceNanos, boolean permanent, boolean rival) {}
 
     /// See [Gossip#vouchFor].
     final Map<NodeId, IdentityKey> vouched = new HashMap<>();
 
-    private boolean announcing;
+    /// Null on an admin.
+    private final @Nullable SecretFollower follower;
+
+    private final FailureDetector detector;
+
+    /// Limits how often a worker can make this node ask an admin for its newest secret.
+    private final TokenBucket hints = new TokenBucket(1, REQUEST_INTERVAL);
 
     Secrets(
             GossipContext context,
             MemberTable table,
             MemberImport memberImport,
-            List<ClusterSecret> secrets) {
+            FailureDetector detector,
+            List<? extends EpochSecret> secrets) {
         this.context = context;
         this.self = context.self();
         this.roster = context.roster();
         this.table = table;
         this.memberImport = memberImport;
         this.outbox = context.outbox();
-        this.epochs = new Epochs(secrets.stream().map(secret -> new Epoch(secret, null)).toList());
+        this.detector = detector;
+        this.follower = self.record.isWorker() ? new SecretFollower(roster, detector) : null;
+        this.epochs =
+                checked(
+                        new Epochs(
+                                secrets.stream().map(secret -> new Epoch(secret, null)).toList()));
     }
 
     /// Loads the saved state.
@@ -177,7 +189,8 @@ public final class Secrets {
         all.addAll(evicted);
         List<Eviction> now = all.subList(0, Math.min(Rotation.MAX_EVICTED, all.size()));
         Rotation rotation =
-                Rotation.sign(secret, epochs.newest().secret(), now, author, context.cluster());
+                Rotation.sign(
+                        secret, epochs.newest().clusterSecret(), now, author, context.cluster());
         if (!pending.isEmpty()) {
             keepOnly(common);
         }
@@ -193,7 +206,16 @@ public final class Secrets {
     /// @param under the tag of the secret with which the datagram was sealed
     void heard(MemberEntry from, int under, int newest, long nowNanos) {
         from.link().newest = newest;
-        if (epochs.holds(newest) || declined.containsKey(newest)) {
+        if (!WorkerPolicy.speaksForSecrets(from.record)) {
+            if (!epochs.holds(newest) && !declined.containsKey(newest) && hints.take(nowNanos)) {
+                askAdmin(newest);
+            }
+            return;
+        }
+        if (follower != null) {
+            follower.heard(from, isNewest(newest), nowNanos);
+        }
+        if (epochs.holds(newest) || isDeclined(newest, from, nowNanos)) {
             return;
         }
         Long before = requested.get(newest);
@@ -203,15 +225,78 @@ public final class Secrets {
         }
     }
 
+    /// Pings an admin, if possible one that is known to hold the secret. The header of its answer
+    /// names its newest secret.
+    private void askAdmin(int tag) {
+        MemberEntry admin =
+                roster.admins().stream()
+                        .filter(it -> it.state == MemberState.ALIVE && announcedTag(it) == tag)
+                        .findAny()
+                        .orElseGet(() -> roster.anyAdmin(context.random()));
+        if (admin != null) {
+            detector.ping(admin);
+        }
+    }
+
+    private boolean isDeclined(int tag, MemberEntry holder, long nowNanos) {
+        Declined it = declined.get(tag);
+        if (it == null || follower == null) {
+            return it != null;
+        }
+        if (it.rival) {
+            return follower.isChainInUse(nowNanos);
+        }
+        // A worker believes more of the admin that has generated its own secret.
+        Rotation last = epochs.newest().rotation();
+        return last == null
+                || !last.author().id().equals(holder.id)
+                || it.holder.id().equals(holder.id);
+    }
+
+    /// Whether a node is an admin that may answer this worker's join exchange.
+    boolean isKnownAdmin(IdentityKey key) {
+        MemberEntry entry = roster.get(key.id());
+        return entry != null
+                && entry.record.identity().equals(key)
+                && WorkerPolicy.speaksForSecrets(entry.record);
+    }
+
+    /// A worker's part of [#onJoined]. The admin's member list always replaces the worker's,
+    /// because
+    /// no admin would learn from a worker that it has kept a node.
+    private void follow(SecretFollower by, JoinAction.Joined joined, Epochs theirs, long nowNanos) {
+        WorkerChoice choice = by.choose(epochs, theirs, joined.responder(), nowNanos);
+        switch (choice) {
+            case SAME -> memberImport.learn(joined.nodes(), nowNanos);
+            case ADOPT -> {
+                keepOnly(ids(joined.nodes()));
+                joined.news().evictions().forEach(this::evict);
+                memberImport.learn(joined.nodes(), nowNanos);
+                adopt(theirs);
+                by.adopted(joined.responder().id(), nowNanos);
+            }
+            case RIVAL, REFUSE -> decline(joined, theirs, false, choice == WorkerChoice.RIVAL);
+        }
+    }
+
     /// Compares our chain of secrets with that of a member that answered the join exchange, and
     /// adopts the better one.
     void onJoined(JoinAction.Joined joined, long nowNanos) {
         Epochs theirs = new Epochs(joined.news().epochs());
+        if (follower != null) {
+            if (isKnownAdmin(joined.responder().identity())) {
+                follow(follower, joined, theirs, nowNanos);
+            }
+            return;
+        }
         Set<IdentityKey> list = new HashSet<>();
         joined.nodes().forEach(node -> list.add(node.record().identity()));
         Set<IdentityKey> members = members();
         Set<NodeId> earlier = evictedBefore(theirs);
-        Epochs.Choice choice = epochs.choose(theirs, members, list, earlier);
+        Epochs.Choice choice =
+                isSignedByWorker(theirs.since(epochs))
+                        ? Epochs.Choice.APART
+                        : epochs.choose(theirs, members, list, earlier);
         boolean unknownPeer = !isJoining() && !members.contains(joined.responder().identity());
         if (unknownPeer && choice != Epochs.Choice.SAME) {
             return; // an evicted node, or an identity that it forged
@@ -221,7 +306,7 @@ public final class Secrets {
             case THEIRS -> adoptChain(joined, theirs, nowNanos);
             case BOTH -> {
                 merge(joined, theirs, nowNanos);
-                decline(joined, theirs, false);
+                decline(joined, theirs, false, false);
             }
             case OURS -> {
                 learnRespondersRecord(joined, theirs, nowNanos);
@@ -229,10 +314,25 @@ public final class Secrets {
                 decline(
                         joined,
                         theirs,
-                        answer == Epochs.Choice.OURS || answer == Epochs.Choice.APART);
+                        answer == Epochs.Choice.OURS || answer == Epochs.Choice.APART,
+                        false);
             }
-            case APART -> decline(joined, theirs, true);
+            case APART -> decline(joined, theirs, true, false);
         }
+    }
+
+    /// A worker is a member on both sides, so an evicted admin could use its signature to make a
+    /// chain
+    /// acceptable.
+    private boolean isSignedByWorker(List<Rotation> steps) {
+        return steps.stream()
+                .flatMap(
+                        it ->
+                                Stream.concat(
+                                        Stream.of(it.author()),
+                                        it.evictions().stream().map(Eviction::author)))
+                .map(it -> roster.get(it.id()))
+                .anyMatch(it -> it != null && !WorkerPolicy.speaksForSecrets(it.record));
     }
 
     /// A responder that is merely behind fetches our secret through the tunnel. After a restore
@@ -260,12 +360,13 @@ public final class Secrets {
         return earlier;
     }
 
-    private void decline(JoinAction.Joined joined, Epochs theirs, boolean permanent) {
+    private void decline(
+            JoinAction.Joined joined, Epochs theirs, boolean permanent, boolean rival) {
         int tag = theirs.newest().tag();
         if (!epochs.holds(tag)) { // otherwise the responder is behind, and will ask us
             Declined before = declined.get(tag);
             long since = before == null ? context.timers().now() : before.sinceNanos;
-            declined.put(tag, new Declined(joined.responder(), since, permanent));
+            declined.put(tag, new Declined(joined.responder(), since, permanent, rival));
         }
     }
 
@@ -366,49 +467,23 @@ public final class Secrets {
         outbox.on(new GossipEvent.EpochsChanged(epochs.held()));
     }
 
+    private Epochs checked(Epochs chain) {
+        if (!chain.secrets().stream().allMatch(it -> WorkerPolicy.mayHold(self.record, it))) {
+            throw new IllegalStateException("the secrets do not match this node's role");
+        }
+        return chain;
+    }
+
     private void use(Epochs next) {
-        epochs = next;
+        epochs = checked(next);
         declined.clear();
         context.seal().replace(epochs.secrets());
         roster.all().forEach(MemberEntry::forgetKeys);
     }
 
-    /// Starts announcing the newest secret. Call it once a record that lists the secret is
-    /// published.
-    void startAnnouncing(long nowNanos) {
-        if (!announcing && isNewest(announcedTag(self)) && !behind().isEmpty()) {
-            announcing = true;
-            context.timers().at(nowNanos, (now, _) -> announce(now));
-        }
-    }
-
-    /// The members that lack the newest secret, as far as this node knows. The record counts too:
-    /// the last datagram from a member outside the ring may be hours old.
-    private List<MemberEntry> behind() {
-        return roster.all().stream()
-                .filter(entry -> entry.isPresent() && !isNewest(entry.newest()))
-                .filter(entry -> !isNewest(announcedTag(entry)) && !isApart(entry.newest()))
-                .toList();
-    }
-
-    private boolean isApart(int tag) {
+    /// Whether the holders of a secret reject ours, and we reject theirs.
+    boolean isApart(int tag) {
         Declined it = declined.get(tag);
         return it != null && it.permanent;
-    }
-
-    /// Sends empty datagrams: each one names our newest secret in its header.
-    private void announce(long nowNanos) {
-        announcing = false;
-        List<MemberEntry> behind = behind();
-        List<MemberEntry> targets = new ArrayList<>(roster.ring());
-        targets.retainAll(behind);
-        targets.addAll(Roster.sample(EXTRA_TARGETS, behind, null, context.random()));
-        for (MemberEntry entry : targets) {
-            context.sender().send(entry, GossipLayout.GOSSIP, 0, new WireWriter());
-        }
-        if (!behind.isEmpty() && !table.isLeaving()) {
-            announcing = true;
-            context.timers().at(nowNanos + ANNOUNCE_INTERVAL, (now, _) -> announce(now));
-        }
     }
 }

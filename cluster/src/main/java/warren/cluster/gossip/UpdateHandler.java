@@ -17,6 +17,7 @@ record UpdateHandler(
         Secrets secrets,
         AntiEntropy antiEntropy,
         RollCalls rollCalls,
+        Referrals referrals,
         NameExchange names,
         UnreadableLog unreadable) {
     void apply(MemberEntry from, List<GossipUpdate> updates, long nowNanos) {
@@ -31,7 +32,8 @@ record UpdateHandler(
             MemberEntry from, List<GossipUpdate> updates, boolean pushed, long nowNanos) {
         List<NodeId> unknown = new ArrayList<>();
         for (GossipUpdate update : updates) {
-            switch (update) {
+            switch (referrals.filter(from, update, nowNanos)) {
+                case null -> {}
                 case GossipUpdate.Node node -> apply(from, node, nowNanos);
                 case GossipUpdate.State claim -> {
                     if (table.apply(claim, nowNanos) && !secrets.isEvicted(claim.about())) {

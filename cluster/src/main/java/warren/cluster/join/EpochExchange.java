@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.gossip.WorkerPolicy;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.LabelledHash;
@@ -131,7 +132,9 @@ public final class EpochExchange implements AutoCloseable {
                 byte[] ephemeral = new byte[32];
                 byte[] payload = handshake.readFirst(key, first, ephemeral);
                 if (payload != null) {
-                    peers.reported(member.id(), new WireReader(payload).u32());
+                    if (WorkerPolicy.speaksForSecrets(member)) {
+                        peers.reported(member.id(), new WireReader(payload).u32());
+                    }
                     byte[] second = handshake.writeSecond(ephemeral, encode(epoch), random);
                     return second == null
                             ? null

@@ -4,18 +4,22 @@ package warren.cluster.join;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.gossip.Secrets;
+import warren.cluster.gossip.WorkerPolicy;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
+import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordJudge;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
+import warren.cluster.secret.WorkerSecret;
 
 /// The joining node's side of the join exchange, `docs/internals/protocols.md`. A node that lost
 /// its peers uses the same exchange to find them again. One object per attempt. Not thread-safe:
@@ -49,7 +53,7 @@ public final class JoinInitiator implements AutoCloseable {
 
     private final String host;
     private final ClusterId cluster;
-    private final ClusterSecret secret;
+    private final EpochSecret secret;
     private final Identity identity;
     private final NodeRecord record;
     private final RandomGenerator random;
@@ -59,6 +63,7 @@ public final class JoinInitiator implements AutoCloseable {
     private final List<KnownNode> nodes = new ArrayList<>();
     private final List<Eviction> evictions = new ArrayList<>();
     private State state = State.NEW;
+    private Predicate<IdentityKey> admins = _ -> false;
     private JoinMessage.@Nullable Welcome welcome;
     private @Nullable NodeRecord newerRecord;
     private @Nullable SecretLifetime lifetime;
@@ -71,7 +76,7 @@ public final class JoinInitiator implements AutoCloseable {
     public JoinInitiator(
             String host,
             ClusterId cluster,
-            ClusterSecret secret,
+            EpochSecret secret,
             Identity identity,
             NodeRecord record,
             RandomGenerator random,
@@ -90,6 +95,12 @@ public final class JoinInitiator implements AutoCloseable {
     /// once signed. Call it before [#start].
     public void showNewerRecord(NodeRecord ofResponder) {
         newerRecord = ofResponder;
+    }
+
+    /// Says whose answers a worker believes: any other worker could complete the handshake too. A
+    /// new worker believes only the admin that invited it. Call it before [#start].
+    public void believe(Predicate<IdentityKey> isAdmin) {
+        admins = isAdmin;
     }
 
     /// After [JoinAction.Joined]: how long the cluster's secret file admits nodes. Null if the
@@ -152,10 +163,39 @@ public final class JoinInitiator implements AutoCloseable {
             case HELLO -> onAnswer(frame, steps);
             case PRESENT, WELCOMED -> {
                 byte[] message = channel.open(frame);
-                onMessage(message == null ? new JoinMessage.Malformed() : parse(message), steps);
+                JoinMessage parsed = message == null ? new JoinMessage.Malformed() : parse(message);
+                if (message == null || isBelieved(parsed, message)) {
+                    onMessage(parsed, steps);
+                } else {
+                    fail(JoinFailure.BAD_PROOF, steps);
+                }
             }
             case NEW, OVER -> throw new IllegalStateException("no frame is read when " + state);
         }
+    }
+
+    /// [#onWelcome] verifies the signature in a WELCOME, which covers the messages after it.
+    private boolean isBelieved(JoinMessage message, byte[] bytes) {
+        if (!(secret instanceof WorkerSecret)) {
+            return true;
+        }
+        return switch (message) {
+            case JoinMessage.Welcome it -> admins.test(it.record().identity());
+            case JoinMessage.Denied _, JoinMessage.UnknownDenial _ -> {
+                IdentityKey signer =
+                        RedemptionCodec.verify(
+                                JoinLayout.DENIAL_PROOF,
+                                JoinMessage.denialProof(bytes),
+                                handshake.hash());
+                yield signer != null && admins.test(signer);
+            }
+            case JoinMessage.Nodes _,
+                    JoinMessage.Evictions _,
+                    JoinMessage.End _,
+                    JoinMessage.Present _,
+                    JoinMessage.Malformed _ ->
+                    true;
+        };
     }
 
     private JoinMessage parse(byte[] message) {
@@ -276,6 +316,8 @@ public final class JoinInitiator implements AutoCloseable {
         if (!it.cluster().id().equals(cluster)
                 || !it.record().isSignedFor(cluster)
                 || !it.record().identity().verify(signed, it.proof())
+                || !it.epochs().stream()
+                        .allMatch(epoch -> WorkerPolicy.mayHold(record, epoch.secret()))
                 || !new Epochs(it.epochs()).isSound(cluster)) {
             fail(JoinFailure.BAD_PROOF, steps);
         } else {

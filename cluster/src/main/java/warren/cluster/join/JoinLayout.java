@@ -16,6 +16,8 @@ final class JoinLayout {
     static final String INITIATOR_PROOF = "warren join proof of the initiator";
     static final String RESPONDER_PROOF = "warren join proof of the responder";
 
+    static final String DENIAL_PROOF = "warren join proof of a denial";
+
     static final int FRAME_HELLO = 1;
     static final int FRAME_ANSWER = 2;
     static final int FRAME_REFUSED = 3;
@@ -46,6 +48,9 @@ final class JoinLayout {
 
     /// In WELCOME: the [SecretLifetime], while the newest secret is that of a secret file.
     static final int FIELD_LIFETIME = 8;
+
+    /// In WELCOME for a worker, instead of [#FIELD_EPOCHS].
+    static final int FIELD_WORKER_EPOCHS = 9;
 
     /// Frame type, version, then an ephemeral key and the tag of an empty payload.
     static final int HANDSHAKE_LENGTH = 2 + 32 + 16;

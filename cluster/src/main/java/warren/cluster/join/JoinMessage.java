@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
@@ -20,6 +21,7 @@ import warren.cluster.node.WireWriter;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
+import warren.cluster.secret.WorkerSecret;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -141,7 +143,8 @@ public sealed interface JoinMessage {
         WireWriter chain = new WireWriter();
         epochs.forEach(epoch -> epoch.write(chain));
         byte[] secrets = chain.toBytes();
-        out.field(JoinLayout.FIELD_EPOCHS, secrets);
+        boolean forWorker = epochs.getFirst().secret() instanceof WorkerSecret;
+        out.field(forWorker ? JoinLayout.FIELD_WORKER_EPOCHS : JoinLayout.FIELD_EPOCHS, secrets);
         if (cluster.network().flat()) {
             out.field(JoinLayout.FIELD_FLAT, new byte[0]);
         }
@@ -182,6 +185,12 @@ public sealed interface JoinMessage {
                 .u8(denial.code())
                 .u64(argument)
                 .toBytes();
+    }
+
+    /// What follows a DENIED message for a worker: the admin's identity and signature.
+    static byte[] denialProof(byte[] denied) {
+        int length = 1 + 1 + Long.BYTES;
+        return Arrays.copyOfRange(denied, Math.min(length, denied.length), denied.length);
     }
 
     static JoinMessage parse(byte[] message) {
@@ -328,7 +337,8 @@ public sealed interface JoinMessage {
                 case JoinLayout.FIELD_LIFETIME -> lifetime = SecretLifetime.read(in);
                 case JoinLayout.FIELD_PROOF -> proof = in.take(IdentityKey.SIGNATURE_LENGTH);
                 case JoinLayout.FIELD_CLUSTER -> cluster = descriptor(in);
-                case JoinLayout.FIELD_EPOCHS -> readEpochs(in);
+                case JoinLayout.FIELD_EPOCHS -> readEpochs(in, Epoch::read);
+                case JoinLayout.FIELD_WORKER_EPOCHS -> readEpochs(in, Epoch::readForWorker);
                 case JoinLayout.FIELD_FLAT -> flat = true;
                 case JoinLayout.FIELD_CLUSTER_NAME ->
                         clusterName = new String(in.take(Math.min(255, in.remaining())), UTF_8);
@@ -339,9 +349,9 @@ public sealed interface JoinMessage {
             failed |= in.failed();
         }
 
-        private void readEpochs(WireReader in) {
+        private void readEpochs(WireReader in, Function<WireReader, @Nullable Epoch> reader) {
             while (in.remaining() > 0) {
-                Epoch epoch = Epoch.read(in);
+                Epoch epoch = reader.apply(in);
                 if (epoch == null || epochs.size() == Epochs.KEPT) {
                     in.fail();
                 } else {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.gossip.WorkerPolicy;
 import warren.cluster.join.JoinMessage.Denial;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
@@ -19,9 +20,13 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
+import warren.cluster.node.WireWriter;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Eviction;
+import warren.cluster.secret.WorkerSecret;
 
 /// The member's side of the join exchange, `docs/internals/protocols.md`. One object per accepted
 /// connection. Not thread-safe: only the stream's owner may call it. The owner closes connections
@@ -38,7 +43,7 @@ import warren.cluster.secret.Eviction;
 /// | INSTALL | installed, evicted meanwhile | OVER    | Send DENIED, Failed        |
 /// | any     | anything else, the end       | OVER    | Failed                     |
 ///
-/// Until a HELLO has proved the secret, this side computes only hashes and one tag per secret, and
+/// Until a HELLO has proved the secret, this side computes only hashes and two tags per secret, and
 /// sends only one fixed frame.
 public final class JoinResponder implements AutoCloseable {
     public static final int TIMEOUT_SECONDS = 10;
@@ -60,7 +65,13 @@ public final class JoinResponder implements AutoCloseable {
         boolean isEvicted(NodeId id);
 
         /// Whether a node that proves only an older secret may get the newest.
-        boolean isMember(NodeId id);
+        boolean isMember(NodeRecord record);
+
+        /// The limits of the worker invitation that a node has redeemed here; null if there is
+        /// none.
+        default @Nullable WorkerLimits invitedAs(NodeId id) {
+            return null;
+        }
 
         /// The secrets held, newest first, with their signed rotations.
         List<Epoch> epochs();
@@ -101,10 +112,10 @@ public final class JoinResponder implements AutoCloseable {
     private @Nullable RedemptionResponder redemption;
 
     /// The secret that the joining node proved; null before an authenticated HELLO.
-    private @Nullable ClusterSecret proved;
+    private @Nullable EpochSecret proved;
 
     /// The joining node that the owner is installing.
-    private @Nullable NodeId joiner;
+    private @Nullable NodeRecord joiner;
 
     /// @param secrets the secrets that a joining node may prove, newest first; at most four are
     ///     tried. Not destroyed here
@@ -186,7 +197,12 @@ public final class JoinResponder implements AutoCloseable {
         }
         List<KnownNode> known = membership.known();
         byte[] proof = identity.sign(JoinProof.message(JoinLayout.RESPONDER_PROOF, handshakeHash));
-        byte[] welcome = JoinMessage.welcome(own(known), proof, membership.descriptor(), epochs);
+        // The proved secret decides, so no mistake about a record can give away a cluster secret.
+        List<Epoch> given =
+                proved instanceof ClusterSecret
+                        ? epochs
+                        : epochs.stream().map(Epoch::forWorkers).toList();
+        byte[] welcome = JoinMessage.welcome(own(known), proof, membership.descriptor(), given);
         SecretLifetime lifetime = membership.secretLifetime();
         if (lifetime != null) {
             welcome = JoinMessage.Fields.withLifetime(welcome, lifetime);
@@ -314,14 +330,16 @@ public final class JoinResponder implements AutoCloseable {
         answer(handshake, second, steps);
     }
 
-    private boolean proved(ClusterSecret secret) {
+    private boolean proved(EpochSecret secret) {
         return proved != null && proved.equals(secret);
     }
 
     /// The handshake under the secret that matches; null if none does. Always tries all secrets.
     private @Nullable JoinHandshake match(byte[] message, byte[] theirs) {
         JoinHandshake matching = null;
-        for (ClusterSecret secret : secrets) {
+        List<EpochSecret> candidates = new ArrayList<>(secrets);
+        secrets.forEach(it -> candidates.add(it.forWorkers()));
+        for (EpochSecret secret : candidates) {
             JoinHandshake attempt = new JoinHandshake(JoinChannel.prologue(cluster));
             byte[] presharedKey = secret.toBytes();
             boolean authenticated = attempt.readFirst(presharedKey, message, theirs) != null;
@@ -350,7 +368,9 @@ public final class JoinResponder implements AutoCloseable {
             JoinMessage.Present present, @Nullable NodeRecord newer, List<JoinAction> steps) {
         NodeRecord record = present.record();
         byte[] signed = JoinProof.message(JoinLayout.INITIATOR_PROOF, handshakeHash);
-        if (!record.isSignedFor(cluster) || !record.identity().verify(signed, present.proof())) {
+        if (!record.isSignedFor(cluster)
+                || !record.identity().verify(signed, present.proof())
+                || !WorkerPolicy.mayHold(record, Objects.requireNonNull(proved))) {
             deny(Denial.BAD_PROOF, 0, steps);
             return;
         }
@@ -359,9 +379,8 @@ public final class JoinResponder implements AutoCloseable {
             fail(JoinFailure.CLOSED, steps);
             return;
         }
-        ClusterSecret newest = membership.epochs().getFirst().secret();
-        Denial denial =
-                checkAccess(record.id(), proved(newest) && membership.admitsNewNodes(newest));
+        ClusterSecret newest = membership.epochs().getFirst().clusterSecret();
+        Denial denial = checkAccess(record, mayBeNew(record, newest));
         if (denial != null) {
             deny(denial, 0, steps);
             return;
@@ -374,14 +393,20 @@ public final class JoinResponder implements AutoCloseable {
         admit(record, membership.known(), steps);
     }
 
+    private boolean mayBeNew(NodeRecord record, ClusterSecret newest) {
+        return (proved(newest) || proved(newest.forWorkers()))
+                && membership.admitsNewNodes(newest)
+                && WorkerPolicy.admitsNewNode(record, membership.invitedAs(record.id()));
+    }
+
     /// Why a node may not have the newest secret; null if it may.
     ///
     /// @param mayBeNew whether the node proved a secret that admits nodes which are not members yet
-    private @Nullable Denial checkAccess(NodeId id, boolean mayBeNew) {
-        if (membership.isEvicted(id)) {
+    private @Nullable Denial checkAccess(NodeRecord record, boolean mayBeNew) {
+        if (membership.isEvicted(record.id())) {
             return Denial.EVICTED;
         }
-        return mayBeNew || membership.isMember(id) ? null : Denial.OUTDATED;
+        return mayBeNew || membership.isMember(record) ? null : Denial.OUTDATED;
     }
 
     private void admit(NodeRecord record, List<KnownNode> known, List<JoinAction> steps) {
@@ -395,12 +420,14 @@ public final class JoinResponder implements AutoCloseable {
             deny(Denial.FULL, 0, steps);
         } else if (held != null && !held.record().identity().equals(record.identity())) {
             deny(Denial.ADDRESS_TAKEN, 0, steps);
+        } else if (!WorkerPolicy.accepts(record, held == null ? null : held.record())) {
+            deny(Denial.BAD_PROOF, 0, steps);
         } else if (held != null && held.record().replaces(record)) {
             deny(Denial.SEQUENCE, held.record().sequence(), steps);
         } else {
             state = State.INSTALL;
             int incarnation = held == null ? 1 : Math.max(1, held.incarnation());
-            joiner = record.id();
+            joiner = record;
             steps.add(
                     new JoinAction.Install(
                             new KnownNode(record, MemberState.ALIVE, incarnation),
@@ -429,7 +456,11 @@ public final class JoinResponder implements AutoCloseable {
     }
 
     private void deny(Denial denial, long argument, List<JoinAction> steps) {
-        steps.add(new JoinAction.Send(channel.seal(JoinMessage.denied(denial, argument))));
+        WireWriter message = new WireWriter().put(JoinMessage.denied(denial, argument));
+        if (proved instanceof WorkerSecret) { // any worker could seal the denial
+            message.put(RedemptionCodec.proof(JoinLayout.DENIAL_PROOF, identity, handshakeHash));
+        }
+        steps.add(new JoinAction.Send(channel.seal(message.toBytes())));
         fail(denial.failure(), steps);
     }
 

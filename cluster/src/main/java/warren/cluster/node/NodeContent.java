@@ -3,6 +3,7 @@ package warren.cluster.node;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
 
@@ -22,6 +23,7 @@ import warren.net.PublicKey;
 ///     [#MAX_TRUSTED]. Two nodes that trust the same subnet exchange packets unencrypted
 /// @param relays members that forward for the node, which sits behind a NAT; at most [#MAX_RELAYS]
 /// @param leaving whether the node leaves the cluster with this record
+/// @param limits null for an admin
 public record NodeContent(
         long sequence,
         long instance,
@@ -33,7 +35,8 @@ public record NodeContent(
         List<Integer> epochs,
         List<IpPrefix> trusted,
         List<NodeId> relays,
-        boolean leaving) {
+        boolean leaving,
+        @Nullable WorkerLimits limits) {
     public static final int MAX_NAME_LENGTH = 63;
     public static final int MAX_ENDPOINTS = 4;
     public static final int MAX_CLAIMS = 64;
@@ -71,7 +74,7 @@ public record NodeContent(
         }
     }
 
-    /// The content of a node that is not leaving, trusts no subnet and needs no relay.
+    /// The content of an admin that is not leaving, trusts no subnet and needs no relay.
     public NodeContent(
             long sequence,
             long instance,
@@ -92,7 +95,8 @@ public record NodeContent(
                 epochs,
                 List.of(),
                 List.of(),
-                false);
+                false,
+                null);
     }
 
     /// The first record of another run of the node's agent.
@@ -108,7 +112,8 @@ public record NodeContent(
                 epochs,
                 trusted,
                 relays,
-                false);
+                false,
+                limits);
     }
 
     /// The node's last record: it leaves, and claims nothing any more.
@@ -124,7 +129,8 @@ public record NodeContent(
                 epochs,
                 List.of(),
                 List.of(),
-                true);
+                true,
+                limits);
     }
 
     public static boolean isName(String name) {
@@ -159,6 +165,23 @@ public record NodeContent(
         return with(sequence, wireguardKey, endpoints, claims, epochs, trusted, newRelays);
     }
 
+    /// The same content for a worker.
+    public NodeContent withLimits(WorkerLimits newLimits) {
+        return new NodeContent(
+                sequence,
+                instance,
+                name,
+                wireguardKey,
+                endpoints,
+                joinPort,
+                claims,
+                epochs,
+                trusted,
+                relays,
+                leaving,
+                newLimits);
+    }
+
     /// A copy with new values for the fields that can change from one record to the next.
     private NodeContent with(
             long newSequence,
@@ -179,6 +202,7 @@ public record NodeContent(
                 newEpochs,
                 newTrusted,
                 newRelays,
-                leaving);
+                leaving,
+                limits);
     }
 }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ public final class NodeRecord implements ParsedRecord {
     public static final String OLDEST_VERSION = "0.3.0";
 
     private static final byte[] SIGNED = "warren node record 1\0".getBytes(US_ASCII);
+
+    /// A release without workers rejects their records, instead of taking them for admins.
+    private static final byte[] SIGNED_BY_WORKER = "warren worker record 1\0".getBytes(US_ASCII);
 
     private final byte[] bytes;
     private final IdentityKey identity;
@@ -120,6 +124,7 @@ public final class NodeRecord implements ParsedRecord {
                                 forgetAfter == null
                                         ? new byte[0]
                                         : NodeRecordCodec.forgetAfterField(forgetAfter))
+                        .put(NodeRecordCodec.limitsField(content))
                         .toBytes();
         if (body.length + IdentityKey.SIGNATURE_LENGTH > MAX_LENGTH) {
             if (nextKey != null) {
@@ -140,7 +145,7 @@ public final class NodeRecord implements ParsedRecord {
                     "the node record would be too long: too many claims, or host"
                             + " names among the endpoints that are too long");
         }
-        byte[] signature = identity.sign(signed(cluster, body));
+        byte[] signature = identity.sign(signed(cluster, content, body));
         byte[] bytes = new WireWriter().put(body).put(signature).toBytes();
         return new NodeRecord(
                 bytes,
@@ -164,7 +169,7 @@ public final class NodeRecord implements ParsedRecord {
     public boolean isSignedFor(ClusterId cluster) {
         int end = bytes.length - IdentityKey.SIGNATURE_LENGTH;
         return identity.verify(
-                signed(cluster, Arrays.copyOf(bytes, end)),
+                signed(cluster, content, Arrays.copyOf(bytes, end)),
                 Arrays.copyOfRange(bytes, end, bytes.length));
     }
 
@@ -225,6 +230,27 @@ public final class NodeRecord implements ParsedRecord {
 
     public boolean isEphemeral() {
         return forgetAfter != null;
+    }
+
+    public boolean isWorker() {
+        return content.limits() != null;
+    }
+
+    /// A hash, in hexadecimal, of all that a worker may never change: its limits, its name and its
+    /// timeout. Null for an admin.
+    public @Nullable String workerTerms() {
+        WorkerLimits limits = content.limits();
+        if (limits == null) {
+            return null;
+        }
+        byte[] fixed =
+                new WireWriter()
+                        .u64(forgetAfter == null ? 0 : forgetAfter.toSeconds())
+                        .u8(name().length())
+                        .put(name().getBytes(US_ASCII))
+                        .put(limits.toBytes())
+                        .toBytes();
+        return HexFormat.of().formatHex(LabelledHash.of(32, "warren worker terms", fixed));
     }
 
     public String name() {
@@ -291,7 +317,11 @@ public final class NodeRecord implements ParsedRecord {
         return name() + "(" + id() + " #" + sequence() + ")";
     }
 
-    private static byte[] signed(ClusterId cluster, byte[] body) {
-        return new WireWriter().put(SIGNED).put(cluster.toBytes()).put(body).toBytes();
+    private static byte[] signed(ClusterId cluster, NodeContent content, byte[] body) {
+        return new WireWriter()
+                .put(content.limits() == null ? SIGNED : SIGNED_BY_WORKER)
+                .put(cluster.toBytes())
+                .put(body)
+                .toBytes();
     }
 }

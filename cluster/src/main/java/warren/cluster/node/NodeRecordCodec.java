@@ -58,6 +58,7 @@ public final class NodeRecordCodec {
     private static final int NEXT_KEY = 25;
     private static final int ENTRY_POINT = 26;
     private static final int FORGET_AFTER = 27;
+    private static final int LIMITS = 28;
 
     /// The tag, the length and the seconds (32 bits) of an ephemeral node's timeout.
     static final int FORGET_AFTER_LENGTH = 1 + 2 + 4;
@@ -78,7 +79,7 @@ public final class NodeRecordCodec {
 
     /// The length of the signed record without [#releaseFields].
     static int length(NodeContent content) {
-        return MIN_LENGTH + fields(content).length;
+        return MIN_LENGTH + fields(content).length + limitsField(content).length;
     }
 
     private static byte[] fields(NodeContent content) {
@@ -136,7 +137,15 @@ public final class NodeRecordCodec {
         return new WireWriter().field(ENTRY_POINT, url.toString().getBytes(US_ASCII)).toBytes();
     }
 
-    /// The last field of an ephemeral node's record.
+    /// The last field of a worker's record; empty for an admin.
+    public static byte[] limitsField(NodeContent content) {
+        WorkerLimits limits = content.limits();
+        return limits == null
+                ? new byte[0]
+                : new WireWriter().field(LIMITS, limits.toBytes()).toBytes();
+    }
+
+    /// The field that follows [#entryPointField] in an ephemeral node's record.
     static byte[] forgetAfterField(Duration timeout) {
         long seconds = timeout.toSeconds();
         if (seconds < 1 || seconds > Integer.MAX_VALUE) {
@@ -214,6 +223,7 @@ public final class NodeRecordCodec {
         private @Nullable PublicKey nextKey;
         private @Nullable WebSocketUrl entryPoint;
         private @Nullable Duration forgetAfter;
+        private @Nullable WorkerLimits limits;
 
         void read(int tag, WireReader in) {
             switch (tag) {
@@ -240,6 +250,12 @@ public final class NodeRecordCodec {
                 }
                 case ENTRY_POINT -> entryPoint = url(in);
                 case FORGET_AFTER -> forgetAfter = timeout(in);
+                case LIMITS -> {
+                    limits = WorkerLimits.parse(in.take(in.remaining()));
+                    if (limits == null) {
+                        in.fail(); // otherwise the node would count as an admin
+                    }
+                }
                 default -> {
                     return; // a field of a later version
                 }
@@ -259,7 +275,7 @@ public final class NodeRecordCodec {
             }
             return new NodeContent(
                     sequence, instance, name, key, endpoints, joinPort, claims, epochs, trusted,
-                    relays, leaving);
+                    relays, leaving, limits);
         }
 
         private static String name(WireReader in) {

@@ -108,8 +108,10 @@ public final class RecordBudget {
         return omitted;
     }
 
+    /// Other nodes would refuse a worker's record without its timeout.
     private static boolean fits(NodeContent content) {
-        return NodeRecordCodec.length(content) <= NodeRecord.MAX_LENGTH;
+        int timeout = content.limits() == null ? 0 : NodeRecordCodec.FORGET_AFTER_LENGTH;
+        return NodeRecordCodec.length(content) + timeout <= NodeRecord.MAX_LENGTH;
     }
 
     private static <T> Stream<T> missing(List<T> wanted, List<T> present) {

@@ -4,14 +4,13 @@ package warren.cluster.secret;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
-import javax.security.auth.Destroyable;
 import warren.cluster.node.LabelledHash;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 
-/// The secret that makes a node a member: 32 random bytes, and a number that rises with each
+/// The secret that makes a node an admin: 32 random bytes, and a number that rises with each
 /// rotation. Never printed. [#destroy()] wipes it; it is all zeros and useless afterwards.
-public final class ClusterSecret implements Destroyable {
+public final class ClusterSecret implements EpochSecret {
     public static final int LENGTH = 32;
 
     private final int number;
@@ -30,8 +29,12 @@ public final class ClusterSecret implements Destroyable {
         }
         this.number = number;
         this.bytes = bytes.clone();
-        int hash = new WireReader(commitment()).u32();
-        this.tag = number == 1 || hash == 1 ? number : hash;
+        this.tag = tagOf(number, commitment());
+    }
+
+    static int tagOf(int number, byte[] commitment) {
+        int hash = new WireReader(commitment).u32();
+        return number == 1 || hash == 1 ? number : hash;
     }
 
     /// @param random a cryptographically strong generator
@@ -45,6 +48,7 @@ public final class ClusterSecret implements Destroyable {
         }
     }
 
+    @Override
     public int number() {
         return number;
     }
@@ -52,6 +56,7 @@ public final class ClusterSecret implements Destroyable {
     /// The number by which records and datagrams name the secret. It is a hash, since two nodes may
     /// generate secrets with the same number at the same time. The first secret of a cluster cannot
     /// conflict with another, so its tag is its number.
+    @Override
     public int tag() {
         return tag;
     }
@@ -63,7 +68,17 @@ public final class ClusterSecret implements Destroyable {
         return LabelledHash.of(32, "warren secret", first, bytes);
     }
 
-    /// A copy, which the caller wipes.
+    @Override
+    public WorkerSecret forWorkers() {
+        byte[] hash = LabelledHash.of(LENGTH, "warren worker secret", bytes);
+        try {
+            return new WorkerSecret(number, tag, hash);
+        } finally {
+            Arrays.fill(hash, (byte) 0);
+        }
+    }
+
+    @Override
     public byte[] toBytes() {
         return bytes.clone();
     }

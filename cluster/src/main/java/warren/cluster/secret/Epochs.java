@@ -45,7 +45,7 @@ public record Epochs(List<Epoch> held) {
         return held.getFirst();
     }
 
-    public List<ClusterSecret> secrets() {
+    public List<EpochSecret> secrets() {
         return held.stream().map(Epoch::secret).toList();
     }
 
@@ -163,7 +163,7 @@ public record Epochs(List<Epoch> held) {
 
     /// The rotations made since the newest secret that `other` holds too, newest first.
     public List<Rotation> since(Epochs other) {
-        List<ClusterSecret> common = other.secrets();
+        List<EpochSecret> common = other.secrets();
         return held.stream()
                 .takeWhile(epoch -> !common.contains(epoch.secret()))
                 .map(Epoch::rotation)

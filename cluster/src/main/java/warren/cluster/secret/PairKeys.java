@@ -21,7 +21,8 @@ import warren.wireguard.Hkdf;
 ///     HKDF-BLAKE2s(secret, "warren pair 2" | number | lesser | greater | shared)
 /// ```
 ///
-/// `lesser` and `greater` are the raw identities in the order of their bytes.
+/// `lesser` and `greater` are the raw identities in the order of their bytes. If either node
+/// is a worker, `secret` is the [WorkerSecret].
 public final class PairKeys implements Destroyable {
     private static final byte[] LABEL = "warren pair 2".getBytes(US_ASCII);
     private static final int LENGTH = 32;
@@ -35,7 +36,7 @@ public final class PairKeys implements Destroyable {
     }
 
     /// Derives the keys that `self` shares with `other`, which takes a tenth of a millisecond.
-    public static PairKeys derive(ClusterSecret secret, Identity self, NodeRecord other) {
+    public static PairKeys derive(EpochSecret secret, Identity self, NodeRecord other) {
         IdentityKey one = self.key();
         IdentityKey two = other.identity();
         boolean inOrder = one.compareTo(two) <= 0;
@@ -47,7 +48,11 @@ public final class PairKeys implements Destroyable {
                         .put((inOrder ? one : two).toBytes())
                         .put((inOrder ? two : one).toBytes())
                         .put(shared);
-        byte[] key = secret.toBytes();
+        EpochSecret common = other.isWorker() ? secret.forWorkers() : secret;
+        byte[] key = common.toBytes();
+        if (other.isWorker()) {
+            common.destroy();
+        }
         byte[] message = input.toBytes();
         byte[] presharedKey = new byte[LENGTH];
         byte[] gossipKey = new byte[LENGTH];

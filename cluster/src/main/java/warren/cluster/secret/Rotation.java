@@ -99,8 +99,12 @@ public final class Rotation {
     }
 
     /// Whether this statement names `secret`.
-    boolean isOf(ClusterSecret secret) {
-        return secret.number() == number && Arrays.equals(secret.commitment(), commitment);
+    boolean isOf(EpochSecret secret) {
+        return secret.number() == number
+                && switch (secret) {
+                    case ClusterSecret it -> Arrays.equals(it.commitment(), commitment);
+                    case WorkerSecret it -> it.tag() == ClusterSecret.tagOf(number, commitment);
+                };
     }
 
     public int number() {

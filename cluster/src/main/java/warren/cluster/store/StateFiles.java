@@ -75,7 +75,7 @@ public final class StateFiles {
     public static byte[] secrets(SecretsFile content) {
         WireWriter out = new WireWriter().put(content.cluster.toBytes());
         out.u8(content.epochs.size());
-        content.epochs.forEach(epoch -> epoch.write(out));
+        content.epochs.forEach(it -> new Epoch(it.clusterSecret(), it.rotation()).write(out));
         content.evictions.forEach(eviction -> eviction.write(out));
         return seal(SECRETS, out);
     }
@@ -90,7 +90,7 @@ public final class StateFiles {
         }
 
         public List<ClusterSecret> secrets() {
-            return epochs.stream().map(Epoch::secret).toList();
+            return epochs.stream().map(Epoch::clusterSecret).toList();
         }
     }
 

@@ -46,7 +46,12 @@ final class ClusterFuzzTest {
             byte[] body =
                     NodeRecordCodec.encode(
                             record.content(), record.identity(), record.agreementKey());
-            byte[] again = new WireWriter().put(body).put(new byte[64]).toBytes();
+            byte[] again =
+                    new WireWriter()
+                            .put(body)
+                            .put(NodeRecordCodec.limitsField(record.content()))
+                            .put(new byte[64])
+                            .toBytes();
             if (!(NodeRecord.parse(again) instanceof NodeRecord second)
                     || !second.content().equals(record.content())) {
                 throw new AssertionError("a record that is not read back");

@@ -103,7 +103,8 @@ final class CodecTest {
                         List.of(4, 3),
                         TRUSTED,
                         List.of(identity.id(), new NodeId(7, 8)),
-                        false);
+                        false,
+                        null);
         NodeRecord record = NodeRecord.sign(content, identity, Nodes.CLUSTER);
         NodeRecord parsed = parsed(record.toBytes());
         assertEquals(content, parsed.content());

@@ -178,7 +178,7 @@ final class EvictedNodeTest {
         }
 
         private void evictBroken(MemoryNode member) {
-            if (broken != null && member.gossip().isMember(broken.id())) {
+            if (broken != null && member.hasMember(broken)) {
                 member.evict(broken);
             }
         }
@@ -212,7 +212,7 @@ final class EvictedNodeTest {
 
         private void evictMember(MemoryNode hostile) {
             MemoryNode victim = any(members);
-            if (hostile.gossip().isMember(victim.id())) {
+            if (hostile.hasMember(victim)) {
                 hostile.evict(victim);
             }
         }
@@ -221,7 +221,7 @@ final class EvictedNodeTest {
         private void forkChain(MemoryNode hostile) {
             List<Epoch> chain = any(chains);
             List<Epoch> rest = chain.subList(random.nextInt(chain.size()), chain.size());
-            ClusterSecret before = rest.getFirst().secret();
+            ClusterSecret before = rest.getFirst().clusterSecret();
             byte[] fresh = new byte[ClusterSecret.LENGTH];
             random.nextBytes(fresh);
             ClusterSecret next = new ClusterSecret(before.number() + 1, fresh);
@@ -372,7 +372,7 @@ final class EvictedNodeTest {
                                     // The evictor is itself evicted but keeps calling, or is not on
                                     // the node's list: then the others report that the node does
                                     // not answer.
-                                    || !node.gossip().isMember(evictor.id());
+                                    || !node.hasMember(evictor);
                     assertTrue(says, () -> node + " does not say so\n" + cluster.trace());
                 }
             }
@@ -399,7 +399,7 @@ final class EvictedNodeTest {
         }
 
         private static List<ClusterSecret> held(MemoryNode node) {
-            return node.gossip().epochs().stream().map(Epoch::secret).toList();
+            return node.gossip().epochs().stream().map(Epoch::clusterSecret).toList();
         }
 
         /// The evicted node and the identities that it forged.

@@ -21,7 +21,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.WireWriter;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.net.IpAddress;
 
 /// A malicious member's datagrams. They are well-formed and authentic, but have extreme values.
@@ -30,7 +30,7 @@ public final class ExtremeGossip {
     public static final List<String> NETWORKS = List.of("front", "back", "spare");
 
     /// Without [GossipDatagram.Malformed].
-    private static final int TYPES = GossipDatagram.class.getPermittedSubclasses().length - 1;
+    static final int TYPES = GossipDatagram.class.getPermittedSubclasses().length - 1;
 
     private final ClusterId cluster;
     private final Identity identity;
@@ -47,7 +47,7 @@ public final class ExtremeGossip {
     public ExtremeGossip(
             ClusterId cluster,
             Identity identity,
-            List<ClusterSecret> secrets,
+            List<? extends EpochSecret> secrets,
             NodeRecord own,
             Random random) {
         this.cluster = cluster;

@@ -174,7 +174,7 @@ final class InventedIdentityTest {
     }
 
     private static List<Epoch> branch(List<Epoch> rest, MemoryNode by, Eviction... evictions) {
-        ClusterSecret before = rest.getFirst().secret();
+        ClusterSecret before = rest.getFirst().clusterSecret();
         ClusterSecret next =
                 new ClusterSecret(before.number() + 1, Nodes.secret(before.number()).toBytes());
         Rotation step =
@@ -211,6 +211,6 @@ final class InventedIdentityTest {
     }
 
     private static ClusterSecret newest(MemoryNode node) {
-        return node.gossip().epochs().getFirst().secret();
+        return node.gossip().epochs().getFirst().clusterSecret();
     }
 }

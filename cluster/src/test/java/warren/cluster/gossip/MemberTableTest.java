@@ -132,6 +132,9 @@ final class MemberTableTest {
 
     private static final class AdmitAll implements MemberTable.Watcher {
         @Override
+        public void added(MemberEntry entry) {}
+
+        @Override
         public void rumourQueued() {
             // nothing is sent
         }

@@ -18,6 +18,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.RecordJudge;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
 import warren.net.IpAddress;
 
@@ -177,6 +178,33 @@ public final class MemoryCluster {
         return node;
     }
 
+    /// A new admin that has joined at `member`, with that member's newest secret.
+    MemoryNode joinAdmin(MemoryNode member) {
+        MemoryNode node = add(verifier);
+        node.holdSecret(member.gossip().epochs().getFirst());
+        node.start();
+        node.join(member);
+        return node;
+    }
+
+    /// A new worker that has redeemed an invitation of `admin`, and has joined there.
+    MemoryNode joinWorker(MemoryNode admin, WorkerLimits limits, @Nullable Duration forgetAfter) {
+        MemoryNode node = add(verifier);
+        node.forgetAfter(forgetAfter);
+        node.redeem(admin, limits);
+        node.start();
+        node.join(admin);
+        return node;
+    }
+
+    /// A new worker that has redeemed an invitation of `admin`, but has not joined yet.
+    MemoryNode bootWorker(MemoryNode admin, WorkerLimits limits) {
+        MemoryNode node = add(verifier);
+        node.redeem(admin, limits);
+        node.start();
+        return node;
+    }
+
     /// Destroys a machine. [#allAgree()] is meaningless afterwards.
     void destroy(MemoryNode node) {
         node.lose();
@@ -204,8 +232,17 @@ public final class MemoryCluster {
     /// Adds `size` nodes that know and have installed each other, without simulating their joins.
     /// Their tunnels have no sessions yet.
     public void populate(int size) {
-        for (int i = 0; i < size; i++) {
-            add(verifier).start();
+        populate(size, 0);
+    }
+
+    /// The same, with workers after the admins.
+    void populate(int admins, int workers) {
+        for (int i = 0; i < admins + workers; i++) {
+            MemoryNode node = add(verifier);
+            if (i >= admins) {
+                node.redeem(nodes.getFirst(), Nodes.LIMITS);
+            }
+            node.start();
         }
         List<KnownNode> all = new ArrayList<>();
         for (MemoryNode node : nodes) {

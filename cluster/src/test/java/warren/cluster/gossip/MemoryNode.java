@@ -4,6 +4,7 @@ package warren.cluster.gossip;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -13,9 +14,12 @@ import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.JoinPipe;
 import warren.cluster.join.JoinResponder;
+import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.DroppedMember;
 import warren.cluster.node.Identity;
+import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -28,8 +32,9 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordJudge;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Eviction;
 import warren.net.IpAddress;
 
@@ -45,6 +50,9 @@ public final class MemoryNode {
 
     private static final int MAX_EVENTS = 10_000;
 
+    static final ClusterDescriptor DESCRIPTOR =
+            new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1);
+
     private final MemoryCluster cluster;
     private final int index;
     private final Identity identity;
@@ -54,6 +62,12 @@ public final class MemoryNode {
     private final List<GossipEvent> events = new ArrayList<>();
     private @Nullable Gossip gossip;
     private @Nullable Duration forgetAfter;
+    private @Nullable WorkerLimits limits;
+
+    /// The admin whose invitation this worker has redeemed, until it has joined.
+    private @Nullable IdentityKey inviter;
+
+    private final Map<NodeId, WorkerLimits> invited = new HashMap<>();
     private boolean powered = true;
     private long sequence;
     private boolean recovers = true;
@@ -81,6 +95,8 @@ public final class MemoryNode {
     private List<KnownNode> disk = List.of();
 
     private List<NamePage> savedNames = List.of();
+    private List<NetworkEntry> savedNetworks = List.of();
+    private List<DroppedMember> savedDropped = List.of();
 
     private List<Epoch> epochs;
     private List<Eviction> evictions = List.of();
@@ -153,6 +169,23 @@ public final class MemoryNode {
         forgetAfter = timeout;
     }
 
+    /// Makes the node a worker. Call it before [#start].
+    void redeem(MemoryNode admin, WorkerLimits granted) {
+        limits = granted;
+        inviter = admin.identity.key();
+        admin.invited.put(id(), granted);
+        epochs = List.of(new Epoch(admin.gossip().epochs().getFirst().secret().forWorkers(), null));
+    }
+
+    /// See [Gossip#isMember].
+    boolean hasMember(MemoryNode other) {
+        return gossip().isMember(other.record(1));
+    }
+
+    boolean isWorker() {
+        return limits != null;
+    }
+
     /// Notes a packet from another node's tunnel, as an agent does when it reads the counters.
     void tunnelReceived(MemoryNode from) {
         if (gossip != null && from.forgetAfter != null) {
@@ -183,7 +216,7 @@ public final class MemoryNode {
                         Nodes.CLUSTER,
                         identity,
                         own,
-                        List.of(cluster.secret()),
+                        List.of(epochs.getFirst().secret()),
                         new Outbox(),
                         new Random(cluster.random().nextLong()),
                         cluster.now(),
@@ -192,6 +225,8 @@ public final class MemoryNode {
         gossip.resume(epochs, evictions);
         updateViews(true);
         gossip.restore(disk, Map.of(), cluster.now());
+        gossip.restoreDroppedMembers(savedDropped);
+        gossip.restoreNetworks(savedNetworks, cluster.now());
         gossip.restoreNames(savedNames);
         settle();
     }
@@ -202,6 +237,8 @@ public final class MemoryNode {
         cluster.note(name() + " crashes");
         disk = gossip().known();
         savedNames = gossip().namePages();
+        savedNetworks = gossip().networks().entries();
+        savedDropped = gossip().droppedMembers();
         stop();
     }
 
@@ -235,6 +272,12 @@ public final class MemoryNode {
     /// Gives the node the secret of a token.
     void holdSecret(Epoch epoch) {
         epochs = List.of(epoch);
+    }
+
+    /// Replaces the secrets on the disk of a stopped node.
+    void holdSecrets(List<Epoch> chain, List<Eviction> evicted) {
+        epochs = chain;
+        evictions = evicted;
     }
 
     public void rotate() {
@@ -295,7 +338,7 @@ public final class MemoryNode {
     }
 
     /// Runs the join exchange under one secret.
-    private List<JoinAction> join(MemoryNode at, ClusterSecret secret) {
+    private List<JoinAction> join(MemoryNode at, EpochSecret secret) {
         if (!cluster.joinsReally()) {
             at.learn(List.of(new KnownNode(gossip().own(), MemberState.ALIVE, 1)));
             at.tunnel.install(this);
@@ -305,7 +348,7 @@ public final class MemoryNode {
         return exchange(at, secret, JoinPipe.Middle.honest());
     }
 
-    private List<JoinAction> exchange(MemoryNode at, ClusterSecret secret, JoinPipe.Middle middle) {
+    private List<JoinAction> exchange(MemoryNode at, EpochSecret secret, JoinPipe.Middle middle) {
         JoinInitiator initiator =
                 new JoinInitiator(
                         at.name(),
@@ -315,17 +358,16 @@ public final class MemoryNode {
                         gossip().own(),
                         cluster.random(),
                         _ -> null);
-        JoinResponder responder =
-                new JoinResponder(
-                        Nodes.CLUSTER,
-                        at.gossip().epochs().stream().map(Epoch::secret).toList(),
-                        at.identity,
-                        at.new Membership(),
-                        cluster.random());
+        initiator.believe(inviter == null ? gossip()::isKnownAdmin : inviter::equals);
         List<JoinAction> result =
-                JoinPipe.run(initiator, responder, install -> at.admit(install, this), middle);
+                JoinPipe.run(initiator, at.responder(), install -> at.admit(install, this), middle);
         for (JoinAction step : result) {
             if (step instanceof JoinAction.Joined joined) {
+                if (inviter
+                        != null) { // a new node saves its first member list before gossip starts
+                    inviter = null;
+                    gossip().learn(joined.nodes(), cluster.now());
+                }
                 gossip().welcomed(joined, cluster.now());
                 settle();
             }
@@ -336,6 +378,16 @@ public final class MemoryNode {
             }
         }
         return result;
+    }
+
+    /// @throws IllegalStateException on a worker, which no honest node may ask
+    JoinResponder responder() {
+        return new JoinResponder(
+                Nodes.CLUSTER,
+                gossip().epochs().stream().map(Epoch::clusterSecret).toList(),
+                identity,
+                new Membership(),
+                cluster.random());
     }
 
     /// Publishes a newer record with these claims.
@@ -430,7 +482,7 @@ public final class MemoryNode {
         settle();
     }
 
-    private void admit(JoinAction.Install install, MemoryNode from) {
+    void admit(JoinAction.Install install, MemoryNode from) {
         cluster.beforeInstall().run();
         gossip().admit(install.newcomer(), install.tag(), cluster.now());
         settle();
@@ -449,7 +501,12 @@ public final class MemoryNode {
 
     private NodeRecord sign(NodeContent content) {
         return NodeRecord.signWithOptionalFields(
-                content, null, null, forgetAfter, identity, Nodes.CLUSTER);
+                limits == null ? content : content.withLimits(limits),
+                null,
+                null,
+                forgetAfter,
+                identity,
+                Nodes.CLUSTER);
     }
 
     private List<Integer> tags() {
@@ -621,7 +678,7 @@ public final class MemoryNode {
     private final class Membership implements JoinResponder.Cluster {
         @Override
         public ClusterDescriptor descriptor() {
-            return new ClusterDescriptor(Nodes.CLUSTER, "test", OverlayNetwork.DEFAULT, 1);
+            return DESCRIPTOR;
         }
 
         @Override
@@ -630,8 +687,13 @@ public final class MemoryNode {
         }
 
         @Override
-        public boolean isMember(NodeId id) {
-            return gossip().isMember(id);
+        public boolean isMember(NodeRecord record) {
+            return gossip().isMember(record);
+        }
+
+        @Override
+        public @Nullable WorkerLimits invitedAs(NodeId id) {
+            return invited.get(id);
         }
 
         @Override

@@ -107,7 +107,7 @@ final class WireDecoder {
         RotatedCluster cluster = new RotatedCluster();
         return new JoinResponder(
                 Nodes.CLUSTER,
-                cluster.epochs().stream().map(Epoch::secret).toList(),
+                cluster.epochs().stream().map(Epoch::clusterSecret).toList(),
                 RECEIVER,
                 cluster,
                 new Random(2));
@@ -222,7 +222,7 @@ final class WireDecoder {
         }
 
         @Override
-        public boolean isMember(NodeId id) {
+        public boolean isMember(NodeRecord record) {
             return true;
         }
 

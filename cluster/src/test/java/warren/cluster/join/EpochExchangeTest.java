@@ -25,6 +25,7 @@ final class EpochExchangeTest {
     private static final NodeRecord B_RECORD = Nodes.record(B, "b", 1);
 
     private final Map<NodeId, Integer> reported = new HashMap<>();
+    private NodeRecord peer = B_RECORD;
 
     @Test
     void bothMembersLearnTheOthersEpoch() {
@@ -34,6 +35,15 @@ final class EpochExchangeTest {
         }
         assertEquals(OptionalInt.of(9), b.peerEpoch());
         assertEquals(Map.of(B.id(), 2), reported);
+    }
+
+    @Test
+    void aWorkerLearnsTheEpochButItsOwnIsIgnored() {
+        peer = NodeRecord.sign(B_RECORD.content().withLimits(Nodes.LIMITS), B, Nodes.CLUSTER);
+        EpochExchange b = initiator();
+        b.onBytes(reply(responder(A, Nodes.CLUSTER), b.start(99, new Random(1))));
+        assertEquals(OptionalInt.of(9), b.peerEpoch());
+        assertEquals(Map.of(), reported);
     }
 
     @Test
@@ -110,7 +120,7 @@ final class EpochExchangeTest {
                 new EpochExchange.Peers() {
                     @Override
                     public List<NodeRecord> members() {
-                        return List.of(B_RECORD);
+                        return List.of(peer);
                     }
 
                     @Override

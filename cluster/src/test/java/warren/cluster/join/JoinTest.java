@@ -450,8 +450,9 @@ final class JoinTest {
         }
 
         @Override
-        public boolean isMember(NodeId id) {
-            return isMember || installed.stream().anyMatch(node -> node.record().id().equals(id));
+        public boolean isMember(NodeRecord record) {
+            return isMember
+                    || installed.stream().anyMatch(node -> node.record().id().equals(record.id()));
         }
 
         @Override

@@ -12,6 +12,7 @@ import warren.cluster.node.HostPort;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
@@ -79,7 +80,7 @@ final class RedemptionFixture implements JoinResponder.Cluster {
     }
 
     @Override
-    public boolean isMember(NodeId id) {
+    public boolean isMember(NodeRecord record) {
         return false;
     }
 

@@ -3,6 +3,7 @@ package warren.cluster.node;
 
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import warren.cluster.secret.ClusterSecret;
 import warren.net.IpPrefix;
 import warren.net.PublicKey;
@@ -10,6 +11,9 @@ import warren.net.PublicKey;
 /// Identities, contents and records for tests, all from a seed.
 public final class Nodes {
     public static final ClusterId CLUSTER = ClusterId.parse("0123456789");
+
+    public static final WorkerLimits LIMITS =
+            new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0, 1), Set.of("proxy"), false, false);
 
     private Nodes() {}
 

@@ -54,7 +54,7 @@ final class EpochsTest {
         private Side next(Identity author, int seed, List<Eviction> evictions) {
             Set<IdentityKey> left = new HashSet<>(members);
             evictions.forEach(it -> left.removeIf(key -> key.id().equals(it.evicted())));
-            ClusterSecret before = chain.newest().secret();
+            ClusterSecret before = chain.newest().clusterSecret();
             ClusterSecret next =
                     new ClusterSecret(before.number() + 1, Nodes.secret(seed).toBytes());
             Rotation rotation = Rotation.sign(next, before, evictions, author, Nodes.CLUSTER);
@@ -253,7 +253,7 @@ final class EpochsTest {
         Side copied = three.next(A, 9, List.of(elsewhere));
         assertFalse(copied.chain.isSound(Nodes.CLUSTER), "evicted in another cluster");
         ClusterSecret far = new ClusterSecret(9, Nodes.secret(9).toBytes());
-        ClusterSecret before = held.getFirst().secret();
+        ClusterSecret before = held.getFirst().clusterSecret();
         Rotation skips = Rotation.sign(far, before, List.of(), A, Nodes.CLUSTER);
         List<Epoch> gap = List.of(new Epoch(far, skips), held.getFirst());
         assertFalse(new Epochs(gap).isSound(Nodes.CLUSTER), "numbers follow each other");

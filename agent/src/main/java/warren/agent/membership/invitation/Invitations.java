@@ -275,7 +275,7 @@ public final class Invitations implements InvitationIssuer, Feature {
             }
         }
         LOG.log(Level.INFO, "invitation redeemed id={0} node={1}", id, holder);
-        return new Redemption.Granted(keys.newest().secret());
+        return new Redemption.Granted(keys.newest().clusterSecret());
     }
 
     private static Stream<NodeId> evictedNodes(Keyring keys) {

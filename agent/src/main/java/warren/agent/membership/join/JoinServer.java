@@ -159,7 +159,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         secretFile.rotateIfRefused();
         return new JoinToken(
                 node.cluster().id(),
-                gossip.keyring().newest().secret(),
+                gossip.keyring().newest().clusterSecret(),
                 seeds.stream().limit(JoinToken.MAX_SEEDS).toList());
     }
 
@@ -203,7 +203,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     @Override
     public void install(JoinAction.Install wanted, IpAddress source) throws IOException {
         NodeRecord record = wanted.newcomer().record();
-        boolean known = gossip.isMember(record.id());
+        boolean known = gossip.isMember(record);
         // Every node that has been a member has claimed addresses.
         boolean isNew = record.content().claims().isEmpty() && !known;
         if (isNew && !gossip.pendingPeers().isEmpty()) {
@@ -263,9 +263,9 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     }
 
     @Override
-    public boolean isMember(NodeId id) {
+    public boolean isMember(NodeRecord record) {
         try {
-            return gossip.isMember(id);
+            return gossip.isMember(record);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -193,7 +193,7 @@ public final class SecretFileExpiry {
     }
 
     private ClusterSecret newest() {
-        return gossip.keyring().newest().secret();
+        return gossip.keyring().newest().clusterSecret();
     }
 
     private boolean isOfFile(ClusterSecret secret) {

@@ -27,6 +27,9 @@ import warren.cluster.node.NodeRecord;
 /// ID SEQUENCE EXPIRED INCARNATION   the same, for an ephemeral member that did not leave
 /// ```
 ///
+/// A worker's line ends with its [NodeRecord#workerTerms]. Version 0.3.0 skips such a line, and so
+/// does not take the worker for an admin.
+///
 /// The time during which the agent is stopped does not count, so no change of the wall clock can
 /// make a node seem dead for longer than it was.
 ///
@@ -35,7 +38,7 @@ record Absences(Map<Key, Duration> durations, List<DroppedMember> dropped) {
     static final Absences NONE = new Absences(Map.of(), List.of());
 
     private static final Pattern LINE =
-            Pattern.compile("([0-9a-f]{20}) (\\d{1,19}) ([A-Z]+) (\\d{1,9})");
+            Pattern.compile("([0-9a-f]{20}) (\\d{1,19}) ([A-Z]+) (\\d{1,9})(?: ([0-9a-f]{64}))?");
     private static final String DROPPED = "DROPPED";
     private static final String EXPIRED = "EXPIRED";
 
@@ -46,7 +49,7 @@ record Absences(Map<Key, Duration> durations, List<DroppedMember> dropped) {
         }
 
         private String line(long number) {
-            return id + " " + Long.toUnsignedString(sequence) + " " + state + " " + number + "\n";
+            return id + " " + Long.toUnsignedString(sequence) + " " + state + " " + number;
         }
     }
 
@@ -78,7 +81,9 @@ record Absences(Map<Key, Duration> durations, List<DroppedMember> dropped) {
             String state = line.group(3);
             int number = Integer.parseInt(line.group(4));
             if (state.equals(EXPIRED) || state.equals(DROPPED)) {
-                dropped.add(new DroppedMember(id, sequence, number, state.equals(EXPIRED)));
+                dropped.add(
+                        new DroppedMember(
+                                id, sequence, number, state.equals(EXPIRED), line.group(5)));
             } else {
                 durations.put(new Key(id, sequence, state), Duration.ofSeconds(number));
             }
@@ -88,10 +93,13 @@ record Absences(Map<Key, Duration> durations, List<DroppedMember> dropped) {
 
     byte[] encode() {
         StringBuilder text = new StringBuilder();
-        durations.forEach((key, duration) -> text.append(key.line(duration.toSeconds())));
+        durations.forEach(
+                (key, duration) -> text.append(key.line(duration.toSeconds())).append('\n'));
         for (DroppedMember member : dropped) {
             Key key = new Key(member.id(), member.sequence(), member.expired() ? EXPIRED : DROPPED);
-            text.append(key.line(member.incarnation()));
+            String terms = member.workerTerms();
+            text.append(key.line(member.incarnation()))
+                    .append(terms == null ? "\n" : " " + terms + "\n");
         }
         return text.toString().getBytes(US_ASCII);
     }

@@ -302,8 +302,8 @@ public final class GossipLoop implements KeyPublisher {
     }
 
     /// Whether a node may get the newest secret although it proved only an older one.
-    public boolean isMember(NodeId id) throws IOException {
-        return loop.call(() -> gossip.isMember(id));
+    public boolean isMember(NodeRecord record) throws IOException {
+        return loop.call(() -> gossip.isMember(record));
     }
 
     List<DroppedMember> droppedMembers() throws IOException {

@@ -22,7 +22,7 @@ public record Keyring(List<Epoch> epochs, List<Eviction> evictions) {
     }
 
     public List<ClusterSecret> secrets() {
-        return epochs.stream().map(Epoch::secret).toList();
+        return epochs.stream().map(Epoch::clusterSecret).toList();
     }
 
     /// The tags with which records announce the secrets held.

@@ -75,13 +75,16 @@ final class PendingPeers {
 
     private void save(List<PendingPeer> remaining) throws IOException {
         List<PendingPeer> next =
-                remaining.stream()
-                        .map(peer -> peer.withVouched(gossip.isMember(peer.id())))
-                        .toList();
+                remaining.stream().map(peer -> peer.withVouched(isMember(peer.id()))).toList();
         if (!next.equals(peers)) {
             files.savePendingPeers(cluster, next);
             use(next);
         }
+    }
+
+    private boolean isMember(NodeId id) {
+        Member member = gossip.member(id);
+        return member == null ? gossip.isVouchedFor(id) : gossip.isMember(member.record());
     }
 
     private void use(List<PendingPeer> next) {

@@ -33,7 +33,8 @@ class TrustMismatchesTest {
                         content.epochs(),
                         Stream.of(trusted).map(IpPrefix::parse).toList(),
                         List.of(),
-                        false),
+                        false,
+                        null),
                 node.identity(),
                 TestNodes.CLUSTER);
     }

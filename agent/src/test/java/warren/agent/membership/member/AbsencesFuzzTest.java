@@ -20,13 +20,16 @@ final class AbsencesFuzzTest {
             00000000000000000001 7 DEAD 90
             00000000000000000002 9223372036854775807 DROPPED 3
             00000000000000000003 2 EXPIRED 65535
-            """;
+            00000000000000000004 2 EXPIRED 1 %s
+            """
+                    .formatted("0f".repeat(32));
     private static final Absences PARSED =
             new Absences(
                     Map.of(new Absences.Key(new NodeId(0, 1), 7, "DEAD"), Duration.ofSeconds(90)),
                     List.of(
-                            new DroppedMember(new NodeId(0, 2), Long.MAX_VALUE, 3, false),
-                            new DroppedMember(new NodeId(0, 3), 2, 65535, true)));
+                            new DroppedMember(new NodeId(0, 2), Long.MAX_VALUE, 3, false, null),
+                            new DroppedMember(new NodeId(0, 3), 2, 65535, true, null),
+                            new DroppedMember(new NodeId(0, 4), 2, 1, true, "0f".repeat(32))));
 
     /// Each two bytes of the input replace one byte of a valid file.
     @FuzzTest

@@ -34,7 +34,9 @@ final class AbsencesSamplesTest {
     void droppedMembersAreRemembered() throws IOException {
         NodeId id = NodeId.parse("0123456789abcdef0123");
         var dropped =
-                List.of(new DroppedMember(id, 1, 2, false), new DroppedMember(id, 3, 4, true));
+                List.of(
+                        new DroppedMember(id, 1, 2, false, null),
+                        new DroppedMember(id, 3, 4, true, null));
         assertEquals(dropped, parse(WireSamples.read("542508b9", "absences")).dropped());
     }
 

@@ -228,8 +228,8 @@ final class JoinExchanges {
         }
 
         @Override
-        public boolean isMember(NodeId id) {
-            return gossip.isMember(id);
+        public boolean isMember(NodeRecord record) {
+            return gossip.isMember(record);
         }
 
         @Override

@@ -113,7 +113,7 @@ final class SimulatedMember implements Gossip.Outbox {
     }
 
     List<ClusterSecret> secrets() {
-        return gossip.epochs().stream().map(Epoch::secret).toList();
+        return gossip.epochs().stream().map(Epoch::clusterSecret).toList();
     }
 
     boolean isRunning() {

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cluster.node;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.net.IpAddress;
+import warren.net.IpPrefix;
+
+/// What a worker may use. Its invitation fixes the limits, and each of its records repeats them.
+/// Immutable.
+///
+/// ```
+/// flags (1) | overlay network (4 + 1) | length (1) | a bit for each network | names, with commas
+/// ```
+///
+/// @param overlay the cluster's, so that a record can be checked without further knowledge
+/// @param networks [ContainerNetwork#number]s
+/// @param names the container names that other nodes accept from the worker
+/// @param shares whether the worker may publish labels for discovery
+/// @param devices whether the worker may be a gateway for devices
+public record WorkerLimits(
+        OverlayNetwork overlay,
+        Set<Integer> networks,
+        Set<String> names,
+        boolean shares,
+        boolean devices) {
+    /// The most bytes of all names, with a comma between two names.
+    public static final int MAX_NAMES_LENGTH = 128;
+
+    private static final int MAX_NETWORK = 64;
+    private static final int FLAT = 1;
+    private static final int SHARES = 2;
+    private static final int DEVICES = 4;
+
+    public WorkerLimits {
+        networks = Set.copyOf(networks);
+        names = Set.copyOf(names);
+        int last = overlay.separate() == null ? 0 : MAX_NETWORK;
+        if (networks.stream().anyMatch(it -> it < 0 || it > last)) {
+            throw new IllegalArgumentException("the cluster has no such network");
+        }
+        if (!names.stream().allMatch(NamedAddress::isName)) {
+            throw new IllegalArgumentException("a worker's names must be DNS names in lower case");
+        }
+        if (String.join(",", names).length() > MAX_NAMES_LENGTH) {
+            throw new IllegalArgumentException(
+                    "a worker's names may have " + MAX_NAMES_LENGTH + " characters in total");
+        }
+    }
+
+    /// Whether the claim is valid, and inside one of the worker's networks.
+    public boolean allows(Claim claim) {
+        return overlay.admits(claim)
+                && networks.contains(overlay.around(claim.prefix().address()).number());
+    }
+
+    /// Equal limits have equal bytes.
+    byte[] toBytes() {
+        BitSet bits = new BitSet();
+        networks.forEach(bits::set);
+        byte[] mask = bits.toByteArray();
+        return new WireWriter()
+                .u8((overlay.flat() ? FLAT : 0) | (shares ? SHARES : 0) | (devices ? DEVICES : 0))
+                .put(overlay.prefix())
+                .u8(mask.length)
+                .put(mask)
+                .put(names.stream().sorted().collect(Collectors.joining(",")).getBytes(US_ASCII))
+                .toBytes();
+    }
+
+    /// Null unless [#toBytes] could have written exactly these bytes. So a worker cannot hide a
+    /// right in its record that only a later release would notice.
+    static @Nullable WorkerLimits parse(byte[] bytes) {
+        WireReader in = new WireReader(bytes);
+        int flags = in.u8();
+        byte[] address = in.take(4);
+        int length = in.u8();
+        BitSet mask = BitSet.valueOf(in.take(in.u8()));
+        String names = new String(in.take(in.remaining()), US_ASCII);
+        if (in.failed()) {
+            return null;
+        }
+        try {
+            var limits =
+                    new WorkerLimits(
+                            new OverlayNetwork(
+                                    new IpPrefix(IpAddress.of(address), length),
+                                    (flags & FLAT) != 0),
+                            mask.stream().boxed().collect(Collectors.toSet()),
+                            names.isEmpty() ? Set.of() : Set.copyOf(List.of(names.split(",", -1))),
+                            (flags & SHARES) != 0,
+                            (flags & DEVICES) != 0);
+            return Arrays.equals(limits.toBytes(), bytes) ? limits : null;
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+}
