@@ -20,6 +20,7 @@ import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordBudget;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.store.PendingPeer;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -90,6 +91,7 @@ public final class AddressPlan {
     private long cursor;
 
     private boolean ephemeral;
+    private @Nullable WorkerLimits limits;
     private InstantSource clock = CounterCeiling.NO_CLOCK;
 
     /// Cached, because most calls pass the same list of members as the previous call.
@@ -126,6 +128,20 @@ public final class AddressPlan {
     /// network.
     public void setEphemeral(boolean isEphemeral) {
         ephemeral = isEphemeral;
+    }
+
+    /// Makes this the plan of a worker. Other nodes would refuse its whole record for one claim
+    /// outside its networks. Call it before any allocation.
+    public void limitTo(WorkerLimits workerLimits) {
+        limits = workerLimits;
+    }
+
+    private boolean mayUse(ContainerNetwork within) {
+        return limits == null || limits.networks().contains(within.number());
+    }
+
+    private static String outsideLimits(ContainerNetwork within) {
+        return "this node is a worker, and its invitation does not list the network " + within;
     }
 
     /// Restores what [#toBytes()] saved; the node relies on these claims at once.
@@ -180,7 +196,7 @@ public final class AddressPlan {
         List<Member> members = List.copyOf(others);
         List<PendingPeer> pendingPeers = List.copyOf(pending.get());
         if (peerClaims == null || !peerClaims.isOf(members, pendingPeers)) {
-            peerClaims = new PeerClaims(network, self, members, pendingPeers);
+            peerClaims = new PeerClaims(network, self, limits != null, members, pendingPeers);
         }
         return peerClaims;
     }
@@ -414,7 +430,9 @@ public final class AddressPlan {
         if (problem != null) {
             return refused(problem);
         }
-        NodeId holder = claims.owners(others).holder(IpPrefix.of(wanted));
+        AddressOwners owners = claims.owners(others);
+        NodeId holder =
+                limits == null ? owners.holder(IpPrefix.of(wanted)) : owners.winner(self, wanted);
         if (holder != null && !holder.equals(self)) {
             return others.inUse(wanted, holder);
         }
@@ -436,6 +454,9 @@ public final class AddressPlan {
             return wanted + " is outside the overlay network " + network;
         }
         ContainerNetwork around = network.around(wanted);
+        if (!mayUse(around)) {
+            return outsideLimits(around);
+        }
         if (!around.isUsable(wanted)) {
             return wanted + " is the first or the last address of the network " + around;
         }
@@ -450,7 +471,7 @@ public final class AddressPlan {
         }
         IpPrefix single = IpPrefix.of(wanted);
         OwnClaim mine = claims.single(wanted);
-        Right right = mine == null ? null : Right.of(mine.claim(), self);
+        Right right = mine == null ? null : others.ownRight(mine.claim());
         PeerClaims.PeerClaim rival = others.betterTentative(single, right);
         return rival == null
                 ? null
@@ -497,7 +518,7 @@ public final class AddressPlan {
 
     /// A block for this node to claim; null if there is none, or no room for it in the record.
     private @Nullable IpPrefix nextBlock(ContainerNetwork within, PeerClaims others) {
-        if (recordFull(within.prefix(), others) != null) {
+        if (!mayUse(within) || recordFull(within.prefix(), others) != null) {
             return null;
         }
         if (within.isCommon()) {
@@ -508,6 +529,9 @@ public final class AddressPlan {
     }
 
     private Allocation.Refused exhaustion(ContainerNetwork within, PeerClaims others) {
+        if (!mayUse(within)) {
+            return refused(outsideLimits(within));
+        }
         Allocation.Refused full = recordFull(within.prefix(), others);
         return full != null ? full : Exhaustion.of(within, claims(), others.members());
     }
@@ -588,10 +612,11 @@ public final class AddressPlan {
         List<Conflict> conflicts = new ArrayList<>();
         allocations.forEach(
                 (container, address) -> {
-                    NodeId winner = owners.holder(IpPrefix.of(address));
-                    if (winner != null && !winner.equals(self)) {
+                    NodeId winner = owners.winner(self, address);
+                    if (winner != null) {
                         conflicts.add(new Conflict(address, container, winner));
-                    } else if (claims.covering(address) == null) {
+                    } else if (claims.covering(address) == null
+                            && mayUse(network.around(address))) {
                         claims.put(
                                 OwnClaim.established(IpPrefix.of(address), claims.nextLamport()));
                     }

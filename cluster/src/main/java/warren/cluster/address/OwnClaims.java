@@ -198,7 +198,8 @@ final class OwnClaims {
     private boolean isLost(OwnClaim own, AddressOwners owners, PeerClaims others) {
         return own.claim().asked()
                 ? owners.holder(own.prefix()) != null
-                        || others.betterTentative(own.prefix(), Right.of(own.claim(), self)) != null
+                        || others.betterTentative(own.prefix(), others.ownRight(own.claim()))
+                                != null
                 : !self.equals(owners.holder(own.prefix()));
     }
 }

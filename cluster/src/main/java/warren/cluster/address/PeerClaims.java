@@ -22,7 +22,7 @@ final class PeerClaims {
     /// A claim and the node that made it.
     record PeerClaim(Claim claim, Member member) {
         Right right() {
-            return Right.of(claim, member.id());
+            return Right.of(claim, member.id(), member.record().isWorker());
         }
     }
 
@@ -30,7 +30,13 @@ final class PeerClaims {
     private final NodeId self;
     private final List<Member> members;
     private final List<PendingPeer> pending;
+    private final boolean isWorker;
     private final List<PeerClaim> all = new ArrayList<>();
+
+    /// The claims that can beat this node's. An admin avoids the addresses of workers when it
+    /// claims
+    /// more, but a worker has no effect on the claims that the admin has.
+    private final List<PeerClaim> rivals;
 
     // The last result of [#ownersWith], and its argument.
     private @Nullable AddressOwners owners;
@@ -38,7 +44,12 @@ final class PeerClaims {
 
     /// @param members all other nodes
     PeerClaims(
-            OverlayNetwork network, NodeId self, List<Member> members, List<PendingPeer> pending) {
+            OverlayNetwork network,
+            NodeId self,
+            boolean isWorker,
+            List<Member> members,
+            List<PendingPeer> pending) {
+        this.isWorker = isWorker;
         this.network = network;
         this.self = self;
         this.pending = pending;
@@ -50,6 +61,12 @@ final class PeerClaims {
                 }
             }
         }
+        rivals = all.stream().filter(it -> isWorker || !it.member.record().isWorker()).toList();
+    }
+
+    /// The priority of one of this node's claims.
+    Right ownRight(Claim claim) {
+        return Right.of(claim, self, isWorker);
     }
 
     @SuppressWarnings("ReferenceEquality") // an immutable list is replaced when it changes
@@ -60,7 +77,7 @@ final class PeerClaims {
     /// The owners, given these claims and those of this node.
     AddressOwners ownersWith(List<Claim> own) {
         if (owners == null || !own.equals(ownClaims)) {
-            owners = AddressOwners.of(network, self, own, members);
+            owners = AddressOwners.of(network, self, isWorker, own, members);
             ownClaims = own;
         }
         return owners;
@@ -100,7 +117,7 @@ final class PeerClaims {
     }
 
     long highestLamport(long ceiling) {
-        return all.stream()
+        return rivals.stream()
                 .mapToLong(theirs -> theirs.claim.lamport())
                 .filter(it -> it <= ceiling)
                 .max()
@@ -109,8 +126,12 @@ final class PeerClaims {
 
     /// The prefixes in which we may claim no block. Dead nodes count, since they may come back.
     List<IpPrefix> taken() {
+        return taken(all);
+    }
+
+    private List<IpPrefix> taken(List<PeerClaim> claims) {
         Stream<IpPrefix> listed =
-                all.stream()
+                claims.stream()
                         .filter(theirs -> theirs.member.state().isListed())
                         .map(theirs -> theirs.claim.prefix());
         return Stream.concat(listed, pending.stream().flatMap(peer -> peer.claims().stream()))
@@ -126,7 +147,7 @@ final class PeerClaims {
 
     /// The claims of some members, without tentative claims.
     List<Claim> establishedBy(Predicate<Member> wanted) {
-        return all.stream()
+        return rivals.stream()
                 .filter(it -> !it.claim.asked() && wanted.test(it.member))
                 .map(PeerClaim::claim)
                 .toList();
@@ -141,7 +162,7 @@ final class PeerClaims {
     /// The single addresses claimed, which may lie in another node's block.
     Set<IpAddress> singles() {
         Set<IpAddress> singles = new HashSet<>();
-        for (IpPrefix prefix : taken()) {
+        for (IpPrefix prefix : taken(rivals)) {
             if (prefix.isSingle()) {
                 singles.add(prefix.address());
             }
@@ -151,7 +172,8 @@ final class PeerClaims {
 
     /// Whether another node claims a larger prefix that contains this address.
     boolean isInBlock(IpAddress address) {
-        return taken().stream().anyMatch(prefix -> !prefix.isSingle() && prefix.contains(address));
+        return taken(rivals).stream()
+                .anyMatch(prefix -> !prefix.isSingle() && prefix.contains(address));
     }
 
     /// Whether an alive or suspect node has a claim that contains all of `prefix`. Only such a node
@@ -169,7 +191,7 @@ final class PeerClaims {
     ///
     /// @param right the priority of our own claim; null if we have none, so that any claim wins
     @Nullable PeerClaim betterTentative(IpPrefix prefix, @Nullable Right right) {
-        for (PeerClaim theirs : all) {
+        for (PeerClaim theirs : rivals) {
             if (theirs.claim.asked()
                     && theirs.claim.prefix().equals(prefix)
                     && isPresent(theirs.member)

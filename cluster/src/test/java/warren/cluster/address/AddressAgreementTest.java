@@ -57,7 +57,7 @@ final class AddressAgreementTest {
         }
 
         AddressOwners routing() {
-            return AddressOwners.of(NETWORK, identity.id(), plan.claims(), view.values());
+            return AddressOwners.of(NETWORK, identity.id(), false, plan.claims(), view.values());
         }
 
         void allocate(String name) {

@@ -181,7 +181,7 @@ final class PlanCluster {
         Node first = nodes.getFirst();
         List<Claim> published = first.member.record().content().claims();
         AddressOwners owners =
-                AddressOwners.of(overlay, first.identity.id(), published, first.peers());
+                AddressOwners.of(overlay, first.identity.id(), false, published, first.peers());
         Set<IpAddress> all = new HashSet<>();
         for (Node node : nodes) {
             for (IpAddress address : node.plan.allocations().values()) {

@@ -233,8 +233,8 @@ final class AddressSimulationTest {
                     boolean better =
                             longer > 0
                                     || (longer == 0
-                                            && Right.of(claim, each.node.id())
-                                                    .beats(Right.of(bestClaim, best.id())));
+                                            && Right.of(claim, each.node.id(), false)
+                                                    .beats(Right.of(bestClaim, best.id(), false)));
                     if (better) {
                         best = each.node;
                         bestClaim = claim;

@@ -33,7 +33,13 @@ final class ClaimIndex {
     ClaimIndex(ClusterDescriptor descriptor, MembersView view) {
         NodeRecord own = view.own();
         this.cluster = descriptor.id();
-        this.owners = AddressOwners.of(descriptor.network(), own.id(), claims(own), view.members());
+        this.owners =
+                AddressOwners.of(
+                        descriptor.network(),
+                        own.id(),
+                        own.isWorker(),
+                        claims(own),
+                        view.members());
         for (Member member : view.members()) {
             byNode.put(member.id(), derive(member.record()));
         }
