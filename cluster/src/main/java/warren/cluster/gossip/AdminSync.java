@@ -46,7 +46,7 @@ record AdminSync(
         if (context.self().state.isListed() && (isWorker || roster.hasWorkers())) {
             MemberEntry admin = roster.anyAdmin(context.random());
             if (admin != null) {
-                detector.ping(admin); // the header of the answer names the admin's newest secret
+                detector.test(admin, nowNanos); // the answer's header names its newest secret
                 antiEntropy.syncWith(admin, nowNanos);
                 networks.compareWith(admin, nowNanos);
             }

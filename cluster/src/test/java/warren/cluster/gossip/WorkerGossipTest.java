@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -137,13 +138,15 @@ final class WorkerGossipTest {
 
     @Test
     void aWorkerCannotMakeAnAdminExpireWhileItsTunnelWorks() {
-        populate(1, 2);
+        populate(2, 2);
         MemoryNode runner = cluster.joinEphemeral(admin, Duration.ofSeconds(30));
         cluster.run(10 * SECOND);
+        // This admin relies on the other to postpone the expiry.
+        cluster.connect((one, other) -> !List.of(one, other).containsAll(List.of(admin, runner)));
         NodeRecord record = runner.gossip().own();
         runner.crash();
         for (int second = 0; second < 120; second++) {
-            for (MemoryNode victim : List.of(admin, worker)) {
+            for (MemoryNode victim : cluster.nodes().subList(0, 3)) {
                 hostile.sendState(victim, record, MemberState.DEAD, GossipLayout.MAX_INCARNATION);
                 assertTrue(victim.stateOf(runner).isListed(), cluster::trace);
             }
@@ -191,7 +194,7 @@ final class WorkerGossipTest {
 
     @Test
     void aWorkerDropsTheRuleThatOnlyAnEvictedAdminHad() {
-        populate(2, 1);
+        populate(2, 2);
         admin.gossip().publishNetwork(RULE, cluster.now());
         cluster.run(SECOND);
         MemoryNode hacked = cluster.nodes().get(1);
@@ -202,13 +205,19 @@ final class WorkerGossipTest {
         cluster.run(SECOND);
         assertFalse(hasRule(worker));
 
+        cluster.says((_, payload) -> payload[1] != GossipLayout.NETWORK_DIGEST);
+        cluster.connect((one, other) -> one != hacked && other != hacked);
         admin.evict(hacked);
         await(
                 5,
-                () -> {
-                    assertFalse(worker.gossip().networks().isEmpty());
-                    return hasRule(worker);
-                });
+                () ->
+                        Stream.of(worker, hostileNode)
+                                .allMatch(it -> it.gossip().isEvicted(hacked.id())));
+        hostile.send(worker, GossipLayout.NETWORK_DIGEST, digestOfNoNetworks());
+        assertFalse(worker.gossip().networks().isEmpty());
+
+        cluster.says((_, _) -> true);
+        await(5, () -> hasRule(worker));
     }
 
     @Test
@@ -224,6 +233,10 @@ final class WorkerGossipTest {
         }
     }
 
+    private static WireWriter digestOfNoNetworks() {
+        return new WireWriter().u8(1).put(new byte[4 * GossipLayout.NETWORK_BUCKETS]);
+    }
+
     private static boolean hasRule(MemoryNode node) {
         return node.gossip().networks().entries().equals(List.of(RULE));
     }
@@ -237,10 +250,7 @@ final class WorkerGossipTest {
         admin.start();
         admin.gossip().catchUpOnNetworks(null, cluster.now());
         cluster.run(20 * SECOND);
-        hostile.send(
-                admin,
-                GossipLayout.NETWORK_DIGEST,
-                new WireWriter().u8(1).put(new byte[4 * GossipLayout.NETWORK_BUCKETS]));
+        hostile.send(admin, GossipLayout.NETWORK_DIGEST, digestOfNoNetworks());
         hostile.send(
                 admin,
                 GossipLayout.NAME_BUCKETS,
@@ -275,15 +285,29 @@ final class WorkerGossipTest {
     }
 
     @Test
-    void anExpiredWorkerReturnsWithoutAnyAdmin() {
+    void aForgottenWorkerReturnsThroughTheTunnel() {
         populate(1, 2);
-        MemoryNode runner = cluster.joinWorker(admin, Nodes.LIMITS, Duration.ofSeconds(30));
-        cluster.run(10 * SECOND);
-        admin.lose();
-        runner.lose();
-        await(90, () -> worker.stateOf(runner) == MemberState.FORGOTTEN);
-        runner.start();
-        await(20, () -> worker.stateOf(runner) == MemberState.ALIVE);
+        worker.lose();
+        await(20, () -> admin.forget(worker));
+        worker.recovers(false);
+        worker.start();
+        await(20, () -> admin.stateOf(worker) == MemberState.ALIVE);
+    }
+
+    @Test
+    void anAdminsRecordFromAWorkerCarriesNoState() {
+        populate(1, 2);
+        cluster.connect((_, _) -> false);
+        NodeRecord known = admin.gossip().own();
+        worker.crash();
+        worker.start();
+        hostile.sendRecord(worker, known, MemberState.ALIVE, 1);
+        assertEquals(MemberState.SUSPECT, worker.stateOf(admin));
+
+        admin.claim(Nodes.claim("10.100.7.0/26", 1));
+        NodeRecord newer = admin.gossip().own();
+        hostile.sendRecord(worker, newer, MemberState.DEAD, GossipLayout.MAX_INCARNATION);
+        assertTrue(worker.gossip().known().contains(new KnownNode(newer, MemberState.ALIVE, 1)));
     }
 
     @Test

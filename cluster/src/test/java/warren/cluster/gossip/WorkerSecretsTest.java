@@ -219,6 +219,7 @@ final class WorkerSecretsTest {
         await(3, () -> tag(worker) == tag(admin));
 
         // The worker never hears of the admin that generates the next secrets.
+        worker.recovers(false);
         cluster.connect((_, _) -> false);
         MemoryNode newcomer = cluster.joinAdmin(otherAdmin);
         newcomer.rotate();
