@@ -58,6 +58,7 @@ import warren.agent.reconcile.gateway.GatewayStep;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.probe.Probe;
 import warren.control.Diagnosis;
 import warren.websocket.ProbePorts;
@@ -104,6 +105,10 @@ final class DataPlane implements Feature {
                 NetworkCodec::parseFile,
                 "lacks the rules of `warren access` until it reaches another member");
         containers.setEphemeral(core.saved().settings().forgetAfter() != null);
+        WorkerLimits limits = core.saved().own().content().limits();
+        if (limits != null) {
+            containers.limitTo(limits);
+        }
         containers.useClock(host);
         containers.avoid(gossip::pendingPeers);
         containers.treatAsInternal(gossip.networks()::isInternal);

@@ -119,7 +119,9 @@ final class NodeComponents {
                         files,
                         gossip,
                         id -> core.map().get().presence(id) == Presence.AGENTLESS,
-                        config.get(Settings.SECRET_ROTATION).orElse(null));
+                        node.own().isWorker()
+                                ? null
+                                : config.get(Settings.SECRET_ROTATION).orElse(null));
         BooleanSupplier overlap =
                 () -> config.get(Settings.ALLOW_OVERLAP) || files.isOverlapAllowed();
         repeatedJoin = new RepeatedJoin(core, reconciler, new SameSettings(core, overlap));
@@ -140,6 +142,9 @@ final class NodeComponents {
                         dataPlane.ruleProgress,
                         docker,
                         joins.invitations::cancelledBy);
+        if (node.own().isWorker()) {
+            AdminRoutes.refuseIn(registry);
+        }
         features().forEach(feature -> feature.register(registry));
     }
 

@@ -77,7 +77,13 @@ final class ExtremeJoins {
         SavedNode target = victim.saved();
         Identity joiner = Identity.generate(values.random());
         NodeRecord record = gossip.record(target.own(), joiner);
-        new JoinDialer(bad.host(), cluster, target.secrets().getFirst(), joiner, _ -> null, null)
+        new JoinDialer(
+                        bad.host(),
+                        cluster,
+                        (ClusterSecret) target.secrets().getFirst(),
+                        joiner,
+                        _ -> null,
+                        null)
                 .join(JoinAddress.tcp(Rejoiner.addresses(target.own())), _ -> record);
         kinds.handled(JoinMessage.Present.class);
     }
@@ -175,7 +181,7 @@ final class ExtremeJoins {
         Response(Agents.Agent to) throws IOException {
             victim = to.components();
             chain = new Epochs(victim.gossip.keyring().epochs());
-            accepted = victim.gossip.keyring().secrets();
+            accepted = victim.gossip.keyring().clusterSecrets();
             known = new ArrayList<>(victim.gossip.known());
         }
 

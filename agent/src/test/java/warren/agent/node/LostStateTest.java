@@ -40,6 +40,7 @@ import warren.agent.node.Agents.Agent;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
+import warren.cluster.node.Nodes;
 import warren.cluster.store.PendingPeer;
 import warren.control.AccessRequest;
 import warren.control.AttachRequest;
@@ -191,6 +192,11 @@ class LostStateTest {
             }
             case "invitations" ->
                     a.daemon().call(Routes.CREATE_INVITATION, new InviteRequest(null, null));
+            case "worker-invites" ->
+                    a.components()
+                            .joins
+                            .invitations
+                            .createForWorker(new InviteRequest(null, null), Nodes.LIMITS);
             case "invitation-dials" ->
                     a.daemon()
                             .call(

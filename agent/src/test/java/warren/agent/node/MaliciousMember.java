@@ -15,6 +15,7 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
+import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
 import warren.control.NodeRequest;
@@ -68,7 +69,11 @@ final class MaliciousMember {
         @Override
         public JoinResponder responder() {
             return new JoinResponder(
-                    node.cluster().id(), node.secrets(), node.identity(), this, new Random(1));
+                    node.cluster().id(),
+                    node.secrets().stream().map(ClusterSecret.class::cast).toList(),
+                    node.identity(),
+                    this,
+                    new Random(1));
         }
 
         @Override

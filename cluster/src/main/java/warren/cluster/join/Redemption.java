@@ -2,12 +2,17 @@
 package warren.cluster.join;
 
 import java.util.Arrays;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.WorkerSecret;
 
 /// The issuer's decision on an invitation.
 public sealed interface Redemption {
     /// @param secret the current cluster secret
     record Granted(ClusterSecret secret) implements Redemption {}
+
+    /// @param secret the current worker secret
+    record GrantedToWorker(WorkerSecret secret, WorkerLimits limits) implements Redemption {}
 
     /// The codes are part of the protocol: append only.
     enum Denied implements Redemption {

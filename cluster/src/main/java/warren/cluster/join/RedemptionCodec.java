@@ -8,7 +8,10 @@ import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.Epoch;
+import warren.cluster.secret.WorkerSecret;
 
 /// The sealed messages of a redemption. Readers ignore trailing bytes, which leaves room for
 /// extensions.
@@ -17,6 +20,7 @@ final class RedemptionCodec {
     static final String HOLDER = "warren invitation proof of the holder";
 
     private static final int GRANTED = 0;
+    private static final int GRANTED_TO_WORKER = 254;
 
     private RedemptionCodec() {}
 
@@ -48,6 +52,11 @@ final class RedemptionCodec {
         WireWriter out = new WireWriter();
         switch (decision) {
             case Redemption.Denied denied -> out.u8(denied.code());
+            case Redemption.GrantedToWorker(WorkerSecret secret, WorkerLimits limits) -> {
+                new Epoch(secret, null).write(out.u8(GRANTED_TO_WORKER));
+                byte[] encoded = limits.toBytes();
+                out.u16(encoded.length).put(encoded);
+            }
             case Redemption.Granted(ClusterSecret secret) -> {
                 byte[] raw = secret.toBytes();
                 out.u8(GRANTED).u32(secret.number()).put(raw);
@@ -63,6 +72,13 @@ final class RedemptionCodec {
     static @Nullable Redemption parseDecision(byte[] message) {
         WireReader in = new WireReader(message);
         int code = in.u8();
+        if (code == GRANTED_TO_WORKER) {
+            Epoch epoch = Epoch.readForWorker(in);
+            WorkerLimits limits = WorkerLimits.parse(in.take(in.u16()));
+            return epoch != null && epoch.secret() instanceof WorkerSecret secret && limits != null
+                    ? new Redemption.GrantedToWorker(secret, limits)
+                    : null;
+        }
         if (code != GRANTED) {
             return Redemption.Denied.of(code);
         }

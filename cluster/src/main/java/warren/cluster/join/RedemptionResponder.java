@@ -77,7 +77,7 @@ final class RedemptionResponder {
             return List.of(failed("a redemption without proof of identity was refused"));
         }
         Redemption decision = issuer.redeem(id, holder.id());
-        grantee = decision instanceof Redemption.Granted ? holder.id() : null;
+        grantee = decision instanceof Redemption.Denied ? null : holder.id();
         byte[] message = RedemptionCodec.decision(decision);
         JoinAction reply = new JoinAction.Send(channel.seal(message));
         Arrays.fill(message, (byte) 0);

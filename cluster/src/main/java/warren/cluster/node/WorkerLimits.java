@@ -61,7 +61,7 @@ public record WorkerLimits(
     }
 
     /// Equal limits have equal bytes.
-    byte[] toBytes() {
+    public byte[] toBytes() {
         BitSet bits = new BitSet();
         networks.forEach(bits::set);
         byte[] mask = bits.toByteArray();
@@ -76,7 +76,7 @@ public record WorkerLimits(
 
     /// Null unless [#toBytes] could have written exactly these bytes. So a worker cannot hide a
     /// right in its record that only a later release would notice.
-    static @Nullable WorkerLimits parse(byte[] bytes) {
+    public static @Nullable WorkerLimits parse(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         int flags = in.u8();
         byte[] address = in.take(4);

@@ -92,7 +92,14 @@ public final class SecretSchedule {
             waitedNanos += Math.min(nowNanos - lastNanos, MAX_STEP_NANOS);
         }
         lastNanos = nowNanos;
-        long turn = 1 + listed.stream().filter(it -> it.id().compareTo(self) < 0).count();
+        long turn =
+                1
+                        + listed.stream()
+                                .filter(
+                                        it ->
+                                                !it.record().isWorker()
+                                                        && it.id().compareTo(self) < 0)
+                                .count();
         long dueIn = Math.max(0, untilTurns) + Math.max(0, turn * TURN_NANOS - waitedNanos);
         return new Decision(Duration.ofNanos(dueIn), waiting);
     }

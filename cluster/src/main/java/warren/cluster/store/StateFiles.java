@@ -20,9 +20,10 @@ import warren.cluster.node.ParsedRecord;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
-import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Eviction;
+import warren.cluster.secret.WorkerSecret;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -37,6 +38,7 @@ import warren.net.IpPrefix;
 public final class StateFiles {
     static final int IDENTITY = 'i';
     public static final int SECRETS = 's';
+    private static final int WORKER_SECRETS = 'S';
     static final int RECORDS = 'r';
     public static final int ADDRESSES = 'a';
 
@@ -75,9 +77,14 @@ public final class StateFiles {
     public static byte[] secrets(SecretsFile content) {
         WireWriter out = new WireWriter().put(content.cluster.toBytes());
         out.u8(content.epochs.size());
-        content.epochs.forEach(it -> new Epoch(it.clusterSecret(), it.rotation()).write(out));
+        content.epochs.forEach(epoch -> epoch.write(out));
         content.evictions.forEach(eviction -> eviction.write(out));
-        return seal(SECRETS, out);
+        // No release takes the secrets of a worker for those of an admin.
+        return seal(
+                content.epochs.getFirst().secret() instanceof WorkerSecret
+                        ? WORKER_SECRETS
+                        : SECRETS,
+                out);
     }
 
     /// @param cluster the cluster that the secrets belong to
@@ -89,18 +96,19 @@ public final class StateFiles {
             evictions = List.copyOf(evictions);
         }
 
-        public List<ClusterSecret> secrets() {
-            return epochs.stream().map(Epoch::clusterSecret).toList();
+        public List<EpochSecret> secrets() {
+            return epochs.stream().map(Epoch::secret).toList();
         }
     }
 
     /// @throws IllegalArgumentException saying what is wrong with the file, without its content
     public static SecretsFile parseSecrets(byte[] file) {
-        WireReader in = open(SECRETS, file, "secret file");
+        boolean ofWorker = version(file) != 0 && file[MAGIC.length] == WORKER_SECRETS;
+        WireReader in = open(ofWorker ? WORKER_SECRETS : SECRETS, file, "secret file");
         byte[] cluster = in.take(ClusterId.LENGTH);
         List<Epoch> epochs = new ArrayList<>();
         for (int left = in.u8(); left > 0; left--) {
-            Epoch epoch = Epoch.read(in);
+            Epoch epoch = ofWorker ? Epoch.readForWorker(in) : Epoch.read(in);
             if (epoch == null) {
                 throw damaged("secret file");
             }

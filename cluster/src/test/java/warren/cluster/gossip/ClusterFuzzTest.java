@@ -27,6 +27,7 @@ import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.store.StateFiles;
 
@@ -56,6 +57,14 @@ final class ClusterFuzzTest {
                     || !second.content().equals(record.content())) {
                 throw new AssertionError("a record that is not read back");
             }
+        }
+    }
+
+    @FuzzTest
+    void workerLimits(byte[] bytes) {
+        WorkerLimits limits = WorkerLimits.parse(bytes);
+        if (limits != null && !limits.equals(WorkerLimits.parse(limits.toBytes()))) {
+            throw new AssertionError("limits that are not read back");
         }
     }
 

@@ -241,7 +241,8 @@ final class WorkerSecretsTest {
 
         restartWith(admin, chain, admin.gossip().evictions());
         cluster.connect((one, other) -> List.of(worker, admin).containsAll(List.of(one, other)));
-        await(10, () -> tag(worker) == merged.tag());
+        await(60, () -> tag(worker) == merged.tag()); // until a probe of dead nodes has healed the
+        // partition
     }
 
     private static void restartWith(MemoryNode node, List<Epoch> chain, List<Eviction> evictions) {

@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.gossip.WorkerPolicy;
 import warren.cluster.network.NetworkCodec;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.ClusterDescriptor;
@@ -19,8 +20,8 @@ import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Eviction;
 import warren.cluster.store.NewerFormatException;
 import warren.cluster.store.PendingPeer;
@@ -71,6 +72,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `cni`             | empty; exists if CNI is enabled             | `cni enable`            |
 /// | `allow-overlap`   | empty; exists after `--allow-overlap`       | init, join              |
 /// | `invitations`     | issued invitations and their uses           | invite, redemption      |
+/// | `worker-invites`  | the same for workers                        | invite, redemption      |
 /// | `invitation-dials`| the hosts that invitations dial             | invite, state loop      |
 /// | `websocket.pem`   | an entry point's generated certificate      | paths loop              |
 /// | `entry-points`    | the URLs at which this node joined          | join                    |
@@ -92,6 +94,7 @@ public record NodeFiles(StateDirectory directory) {
     public static final String EVICTIONS = "evictions";
 
     public static final String INVITATIONS = "invitations";
+    public static final String WORKER_INVITATIONS = "worker-invites";
     public static final String INVITATION_DIALS = "invitation-dials";
 
     /// Outlives a failed join, so [#forget()] keeps it.
@@ -192,20 +195,26 @@ public record NodeFiles(StateDirectory directory) {
         boolean alone = others.stream().noneMatch(node -> node.state().isListed());
         List<Remedy> remedies = alone ? StateProblems.UNIQUE : StateProblems.SHARED;
         ClusterId cluster = records.cluster().id();
+        NodeRecord self = own;
         return new SavedNode(
                 identity,
                 tunnelKey.get(),
-                read(SECRETS, file -> parseSecrets(file, cluster), remedies).secrets(),
+                read(SECRETS, file -> parseSecrets(file, cluster, self), remedies).secrets(),
                 settings(own),
                 records.cluster().withFlatNetwork(isFlat(cluster)),
                 own,
                 others);
     }
 
-    private static StateFiles.SecretsFile parseSecrets(byte[] file, ClusterId cluster) {
+    private static StateFiles.SecretsFile parseSecrets(
+            byte[] file, ClusterId cluster, NodeRecord own) {
         StateFiles.SecretsFile secrets = StateFiles.parseSecrets(file);
         if (!secrets.cluster().equals(cluster)) {
             throw new IllegalArgumentException("it belongs to another cluster");
+        }
+        if (!WorkerPolicy.mayHold(own, secrets.secrets().getFirst())) {
+            throw new IllegalArgumentException(
+                    "it belongs to " + (own.isWorker() ? "an admin" : "a worker"));
         }
         return secrets;
     }
@@ -279,7 +288,7 @@ public record NodeFiles(StateDirectory directory) {
             Identity identity,
             PrivateKey tunnelKey,
             ClusterId cluster,
-            List<ClusterSecret> secrets,
+            List<? extends EpochSecret> secrets,
             NodeSettings settings)
             throws IOException {
         directory.write(IDENTITY, StateFiles.identity(identity));
@@ -358,6 +367,7 @@ public record NodeFiles(StateDirectory directory) {
                         GRANTS,
                         COMPOSE_SERVICES,
                         INVITATIONS,
+                        WORKER_INVITATIONS,
                         INVITATION_DIALS,
                         CERTIFICATE,
                         ENTRY_POINTS,

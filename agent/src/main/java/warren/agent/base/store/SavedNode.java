@@ -6,7 +6,7 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.net.PrivateKey;
 
 /// The saved state that makes a machine this node of this cluster. Immutable. The secrets stay in
@@ -18,7 +18,7 @@ import warren.net.PrivateKey;
 public record SavedNode(
         Identity identity,
         PrivateKey tunnelKey,
-        List<ClusterSecret> secrets,
+        List<? extends EpochSecret> secrets,
         NodeSettings settings,
         ClusterDescriptor cluster,
         NodeRecord own,

@@ -32,6 +32,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.store.PendingPeer;
 import warren.control.RefusedException;
 import warren.linux.namespace.NamespaceId;
@@ -164,6 +165,11 @@ public final class Containers {
     /// See [AddressPlan#setEphemeral].
     public void setEphemeral(boolean ephemeral) {
         plan.setEphemeral(ephemeral);
+    }
+
+    /// See [AddressPlan#limitTo].
+    public void limitTo(WorkerLimits limits) {
+        plan.limitTo(limits);
     }
 
     /// See [AddressPlan#useClock].

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.PairKeys;
 import warren.net.PresharedKey;
 
@@ -31,32 +31,32 @@ public final class TunnelKeys {
     private record Key(IdentityKey other, int tag) {}
 
     private final Identity identity;
-    private final Supplier<List<ClusterSecret>> held;
+    private final Supplier<List<? extends EpochSecret>> held;
     private final Map<Key, PresharedKey> keys = new HashMap<>();
 
     /// @param held the valid secrets, newest first
-    public TunnelKeys(Identity identity, Supplier<List<ClusterSecret>> held) {
+    public TunnelKeys(Identity identity, Supplier<List<? extends EpochSecret>> held) {
         this.identity = identity;
         this.held = held;
     }
 
     /// @param quiet whether no session with the peer works, and no handshake succeeds
     public PresharedKey with(NodeRecord peer, boolean quiet, long nowNanos) {
-        List<ClusterSecret> secrets = held.get();
-        ClusterSecret newest = secrets.getFirst();
-        ClusterSecret common = newest;
-        for (ClusterSecret secret : secrets.reversed()) {
+        List<? extends EpochSecret> secrets = held.get();
+        EpochSecret newest = secrets.getFirst();
+        EpochSecret common = newest;
+        for (EpochSecret secret : secrets.reversed()) {
             if (peer.content().epochs().contains(secret.tag())) {
                 common = secret;
             }
         }
         boolean turn = quiet && Math.floorMod(nowNanos / TURN_NANOS, 2) == 1;
-        ClusterSecret chosen = turn ? newest : common;
+        EpochSecret chosen = turn ? newest : common;
         return keys.computeIfAbsent(
                 new Key(peer.identity(), chosen.tag()), _ -> derive(peer, chosen));
     }
 
-    private PresharedKey derive(NodeRecord other, ClusterSecret secret) {
+    private PresharedKey derive(NodeRecord other, EpochSecret secret) {
         PairKeys pair = PairKeys.derive(secret, identity, other);
         try {
             return pair.presharedKey();
@@ -68,7 +68,7 @@ public final class TunnelKeys {
     /// Wipes the keys for all other peers, and those of secrets no longer held.
     public void retain(Collection<IdentityKey> peers) {
         Set<IdentityKey> wanted = new HashSet<>(peers);
-        List<Integer> tags = held.get().stream().map(ClusterSecret::tag).toList();
+        List<Integer> tags = held.get().stream().map(EpochSecret::tag).toList();
         for (Key each : List.copyOf(keys.keySet())) {
             if (!wanted.contains(each.other) || !tags.contains(each.tag)) {
                 Objects.requireNonNull(keys.remove(each)).destroy();

@@ -3,6 +3,9 @@ package warren.agent.membership.feature;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -22,11 +25,24 @@ public final class Registry {
     private record FindingSource(Check check, Supplier<List<Diagnosis>> findings) {}
 
     private final RouteTable routes = new RouteTable();
+    private final Map<Route<?, ?>, Diagnosis> refused = new ConcurrentHashMap<>();
     private final List<FindingSource> findings = new CopyOnWriteArrayList<>();
     private final List<MetricSource> metrics = new CopyOnWriteArrayList<>();
 
     public <Q, R> void addRoute(Route<Q, R> route, RouteTable.Handler<Q, R> handler) {
-        routes.add(route, handler);
+        Diagnosis reason = refused.get(route);
+        routes.add(
+                route,
+                reason == null
+                        ? handler
+                        : _ -> {
+                            throw reason.refusal();
+                        });
+    }
+
+    /// Makes these routes fail, whichever feature adds them later.
+    public void refuse(Set<Route<?, ?>> closed, Diagnosis reason) {
+        closed.forEach(it -> refused.put(it, reason));
     }
 
     /// `status` calls the source each time, so the source must send nothing, start no process and

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.StateDirectory;
@@ -20,7 +21,7 @@ import warren.cluster.join.Redemption;
 import warren.cluster.node.NodeId;
 import warren.control.RefusedException;
 
-/// The issued invitations and their expiry, backed by the `invitations` file. Not thread-safe.
+/// The issued invitations and their expiry, backed by [InvitationsFile]s. Not thread-safe.
 final class InvitationTable {
 
     /// At this limit, the oldest entry that is no longer open is dropped.
@@ -30,7 +31,8 @@ final class InvitationTable {
     private static final long RETENTION_SECONDS = Duration.ofDays(30).toSeconds();
 
     private final Host host;
-    private final StateFile<List<IssuedInvitation>> file;
+    private final StateFile<List<IssuedInvitation>> adminFile;
+    private final StateFile<List<IssuedInvitation>> workerFile;
 
     /// Expiry on the monotonic clock, which still applies if the wall clock goes back.
     private final Map<InvitationId, Long> deadlines = new HashMap<>();
@@ -39,15 +41,29 @@ final class InvitationTable {
 
     InvitationTable(Host host, StateDirectory directory, NodeId issuer) throws IOException {
         this.host = host;
-        this.file =
-                new StateFile<>(
-                        directory,
-                        NodeFiles.INVITATIONS,
-                        List.of(),
-                        it -> InvitationsFile.parse(issuer, it),
-                        it -> InvitationsFile.encode(issuer, it));
-        this.entries = file.loadUnlessDamaged();
+        this.adminFile = file(directory, NodeFiles.INVITATIONS, InvitationsFile.KIND, issuer);
+        this.workerFile =
+                file(directory, NodeFiles.WORKER_INVITATIONS, InvitationsFile.WORKER_KIND, issuer);
+        this.entries =
+                Stream.concat(
+                                adminFile.loadUnlessDamaged().stream(),
+                                workerFile.loadUnlessDamaged().stream())
+                        .toList();
         entries.forEach(this::startTimer);
+    }
+
+    private static StateFile<List<IssuedInvitation>> file(
+            StateDirectory directory, String name, int kind, NodeId issuer) {
+        return new StateFile<>(
+                directory,
+                name,
+                List.of(),
+                it -> InvitationsFile.parse(kind, issuer, it),
+                it -> InvitationsFile.encode(kind, issuer, it));
+    }
+
+    private static List<IssuedInvitation> select(List<IssuedInvitation> all, boolean forWorkers) {
+        return all.stream().filter(it -> (it.limits() != null) == forWorkers).toList();
     }
 
     List<IssuedInvitation> entries() {
@@ -85,7 +101,8 @@ final class InvitationTable {
                         .filter(it -> now - it.expires() < RETENTION_SECONDS)
                         .map(it -> closeIfDue(it, now, evictions))
                         .toList();
-        file.trySave(entries);
+        adminFile.trySave(select(entries, false));
+        workerFile.trySave(select(entries, true));
     }
 
     private IssuedInvitation closeIfDue(IssuedInvitation entry, long now, long evictions) {
@@ -105,7 +122,8 @@ final class InvitationTable {
     }
 
     private void save(List<IssuedInvitation> next) throws IOException {
-        file.save(next);
+        adminFile.save(select(next, false));
+        workerFile.save(select(next, true));
         entries = next;
 
         deadlines.keySet().retainAll(Set.copyOf(next.stream().map(IssuedInvitation::id).toList()));

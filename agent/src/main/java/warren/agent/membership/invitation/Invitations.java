@@ -29,6 +29,7 @@ import warren.cluster.node.LabelledHash;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.Eviction;
 import warren.control.CancelledInvitation;
 import warren.control.Diagnosis;
@@ -85,7 +86,7 @@ public final class Invitations implements InvitationIssuer, Feature {
     @Override
     public void register(Registry registry) {
         registry.addRoute(Routes.INVITATIONS, _ -> list());
-        registry.addRoute(Routes.CREATE_INVITATION, request -> create(request, null));
+        registry.addRoute(Routes.CREATE_INVITATION, request -> create(request, null, null));
         registry.addRoute(Routes.CREATE_DIALED_INVITATION, this::createDialed);
         registry.addRoute(Routes.INVITATION_DIALS, _ -> dialer.status());
         registry.addRoute(Routes.REVOKE_INVITATION, this::revoke);
@@ -95,9 +96,15 @@ public final class Invitations implements InvitationIssuer, Feature {
 
     private NewInvitation createDialed(DialRequest request) throws IOException {
         HostPort target = dialer.parseTarget(request.dial());
-        NewInvitation created = create(new InviteRequest(request.ttlSeconds(), 1), target);
+        NewInvitation created = create(new InviteRequest(request.ttlSeconds(), 1), target, null);
         dialHolders();
         return created;
+    }
+
+    /// No route offers this, because other nodes do not filter a worker's names and packets yet.
+    public NewInvitation createForWorker(InviteRequest request, WorkerLimits limits)
+            throws IOException {
+        return create(request, null, limits);
     }
 
     /// An operator who has configured an endpoint or an entry point has made this node reachable.
@@ -114,7 +121,9 @@ public final class Invitations implements InvitationIssuer, Feature {
     }
 
     /// @param target the host to dial; null if the holder connects
-    private synchronized NewInvitation create(InviteRequest request, @Nullable HostPort target)
+    /// @param limits null to admit admins
+    private synchronized NewInvitation create(
+            InviteRequest request, @Nullable HostPort target, @Nullable WorkerLimits limits)
             throws IOException {
         long ttl =
                 Objects.requireNonNullElse(
@@ -129,7 +138,14 @@ public final class Invitations implements InvitationIssuer, Feature {
         long now = host.instant().getEpochSecond();
         IssuedInvitation entry =
                 new IssuedInvitation(
-                        id, now, now + ttl, uses, evictionHash(gossip.keyring()), List.of(), null);
+                        id,
+                        now,
+                        now + ttl,
+                        uses,
+                        evictionHash(gossip.keyring()),
+                        List.of(),
+                        null,
+                        limits);
         if (target != null) {
             invitation = invitation.asDialed();
             dialer.add(id, target); // dropped at the next poll if the invitation is not saved
@@ -275,7 +291,24 @@ public final class Invitations implements InvitationIssuer, Feature {
             }
         }
         LOG.log(Level.INFO, "invitation redeemed id={0} node={1}", id, holder);
-        return new Redemption.Granted(keys.newest().clusterSecret());
+        WorkerLimits limits = entry.limits();
+        return limits == null
+                ? new Redemption.Granted(keys.newest().clusterSecret())
+                : new Redemption.GrantedToWorker(keys.newest().secret().forWorkers(), limits);
+    }
+
+    @Override
+    public synchronized @Nullable WorkerLimits invitedAs(NodeId node) {
+        poll();
+        return table.entries().stream()
+                .filter(
+                        it ->
+                                it.limits() != null
+                                        && it.closed() == null
+                                        && it.usedBy().contains(node))
+                .findFirst()
+                .map(IssuedInvitation::limits)
+                .orElse(null);
     }
 
     private static Stream<NodeId> evictedNodes(Keyring keys) {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.Redemption.Denied;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.WorkerLimits;
 import warren.control.InvitationStatus;
 
 /// What the issuer stores about an invitation.
@@ -16,6 +17,7 @@ import warren.control.InvitationStatus;
 /// @param created in seconds since the epoch, like `expires`
 /// @param evictions a hash of the evictions known at its creation
 /// @param closed why it no longer works even for `usedBy`; null until then
+/// @param limits null if it admits admins
 record IssuedInvitation(
         InvitationId id,
         long created,
@@ -23,7 +25,8 @@ record IssuedInvitation(
         int uses,
         long evictions,
         List<NodeId> usedBy,
-        @Nullable Denied closed) {
+        @Nullable Denied closed,
+        @Nullable WorkerLimits limits) {
     IssuedInvitation {
         usedBy = List.copyOf(usedBy);
     }
@@ -40,11 +43,11 @@ record IssuedInvitation(
     IssuedInvitation withUse(NodeId node) {
         List<NodeId> nodes = new ArrayList<>(usedBy);
         nodes.add(node);
-        return new IssuedInvitation(id, created, expires, uses, evictions, nodes, closed);
+        return new IssuedInvitation(id, created, expires, uses, evictions, nodes, closed, limits);
     }
 
     IssuedInvitation close(Denied reason) {
-        return new IssuedInvitation(id, created, expires, uses, evictions, usedBy, reason);
+        return new IssuedInvitation(id, created, expires, uses, evictions, usedBy, reason, limits);
     }
 
     InvitationStatus status() {

@@ -23,7 +23,10 @@ import warren.cluster.node.Identity;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
+import warren.cluster.secret.WorkerSecret;
 import warren.cluster.store.StateFiles;
 import warren.control.Diagnosis;
 import warren.control.RefusedException;
@@ -72,8 +75,9 @@ public final class Redeemer {
         return identity;
     }
 
+    /// @param limits null for an admin
     /// @param at the address that answered
-    public record Redeemed(ClusterSecret secret, JoinAddress at) {}
+    public record Redeemed(EpochSecret secret, @Nullable WorkerLimits limits, JoinAddress at) {}
 
     /// Tries the issuer at each address.
     ///
@@ -86,12 +90,12 @@ public final class Redeemer {
                 addresses,
                 (seed, target) -> {
                     try (JoinConnection connection = FailedDial.connect(target, host)) {
-                        return new Redeemed(exchange(connection, objection), seed);
+                        return redeemed(exchange(connection, objection), seed);
                     }
                 });
     }
 
-    private ClusterSecret exchange(JoinConnection connection, JoinInitiator.Objection objection)
+    private Redemption exchange(JoinConnection connection, JoinInitiator.Objection objection)
             throws IOException {
         try (RedemptionInitiator initiator = new RedemptionInitiator(invitation)) {
             connection.write(initiator.start(host.random()));
@@ -111,7 +115,7 @@ public final class Redeemer {
                         connection.write(initiator.claim(identity));
                     }
                     case RedemptionInitiator.Decided(Redemption decision) -> {
-                        return secret(decision);
+                        return decision;
                     }
                 }
             }
@@ -119,9 +123,11 @@ public final class Redeemer {
         }
     }
 
-    private ClusterSecret secret(Redemption decision) throws IOException {
+    private Redeemed redeemed(Redemption decision, JoinAddress at) throws IOException {
         return switch (decision) {
-            case Redemption.Granted(ClusterSecret secret) -> secret;
+            case Redemption.Granted(ClusterSecret secret) -> new Redeemed(secret, null, at);
+            case Redemption.GrantedToWorker(WorkerSecret secret, WorkerLimits limits) ->
+                    new Redeemed(secret, limits, at);
             case Redemption.Denied denied when denied.isTemporary() ->
                     throw refused(denied.message(), "fix that, then try again", true);
             case Redemption.Denied denied -> {

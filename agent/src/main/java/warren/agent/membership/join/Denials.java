@@ -9,8 +9,8 @@ import warren.cluster.gossip.Gossip;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Epochs;
 import warren.control.Diagnosis;
 import warren.control.NodeRef;
@@ -22,7 +22,7 @@ import warren.control.NodeRef;
 /// really excluded. A denial therefore excludes this node only while it hears no peer.
 final class Denials {
     private record Denial(
-            JoinFailure reason, ClusterSecret under, @Nullable NodeRecord sender, long nanos) {}
+            JoinFailure reason, EpochSecret under, @Nullable NodeRecord sender, long nanos) {}
 
     private final Host host;
     private final GossipLoop gossip;
@@ -35,7 +35,7 @@ final class Denials {
 
     /// @param reason `EVICTED` or `OUTDATED`
     /// @param sender null unless the tunnel has authenticated the member
-    void add(JoinFailure reason, ClusterSecret under, @Nullable NodeRecord sender) {
+    void add(JoinFailure reason, EpochSecret under, @Nullable NodeRecord sender) {
         Denial denial = new Denial(reason, under, sender, host.nanoTime());
         if (applies(denial)) {
             last = denial;

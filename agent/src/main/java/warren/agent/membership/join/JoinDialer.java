@@ -3,6 +3,7 @@ package warren.agent.membership.join;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.host.Host;
@@ -14,8 +15,10 @@ import warren.cluster.join.JoinInitiator;
 import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
+import warren.cluster.node.IdentityKey;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.net.IpAddress;
 import warren.net.limit.CounterCeiling;
 
@@ -23,13 +26,25 @@ import warren.net.limit.CounterCeiling;
 ///
 /// @param objection consulted before a member admits this node; may refuse the overlay network
 /// @param newerRecord see [JoinInitiator#showNewerRecord]
+/// @param admins see [JoinInitiator#believe]
 public record JoinDialer(
         Host host,
         ClusterId cluster,
-        ClusterSecret secret,
+        EpochSecret secret,
         Identity identity,
         JoinInitiator.Objection objection,
-        @Nullable NodeRecord newerRecord) {
+        @Nullable NodeRecord newerRecord,
+        Predicate<IdentityKey> admins) {
+    /// The dialer of an admin, to which only other admins can answer.
+    public JoinDialer(
+            Host host,
+            ClusterId cluster,
+            ClusterSecret secret,
+            Identity identity,
+            JoinInitiator.Objection objection,
+            @Nullable NodeRecord newerRecord) {
+        this(host, cluster, secret, identity, objection, newerRecord, _ -> true);
+    }
 
     /// A member's answer, and where it was reached.
     ///
@@ -131,6 +146,7 @@ public record JoinDialer(
                                 records.above(above),
                                 host.random(),
                                 objection)) {
+            initiator.believe(admins);
             if (newerRecord != null) {
                 initiator.showNewerRecord(newerRecord);
             }

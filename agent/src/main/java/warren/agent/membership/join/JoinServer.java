@@ -36,6 +36,7 @@ import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.Eviction;
@@ -95,7 +96,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     /// Opens the join port unless it is open. The node also runs without it: another program may
     /// have taken it while the agent was stopped.
     public synchronized void open(int port) {
-        if (socket != null || closed) {
+        if (socket != null || closed || node.own().isWorker()) { // only admins answer joins
             return;
         }
         try {
@@ -172,7 +173,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         JoinResponder responder =
                 new JoinResponder(
                         node.cluster().id(),
-                        gossip.keyring().secrets(),
+                        gossip.keyring().clusterSecrets(),
                         node.identity(),
                         this,
                         host.random());
@@ -188,6 +189,11 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
             return Redemption.Denied.NOT_SAVED;
         }
         return invitations.redeem(id, holder);
+    }
+
+    @Override
+    public @Nullable WorkerLimits invitedAs(NodeId id) {
+        return invitations.invitedAs(id);
     }
 
     @Override

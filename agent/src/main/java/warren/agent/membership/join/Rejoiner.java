@@ -20,14 +20,16 @@ import warren.agent.base.store.SavedNode;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
 import warren.agent.membership.member.GossipLoop;
+import warren.cluster.gossip.WorkerPolicy;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.node.HostPort;
+import warren.cluster.node.IdentityKey;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.control.Diagnosis;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
@@ -208,7 +210,7 @@ public final class Rejoiner {
     private void askForSecret(NodeRecord holder, int under) throws IOException {
         IpAddress address = NodeAddress.of(node.cluster().id(), holder.id());
         HostPort inTunnel = HostPort.of(address, holder.content().joinPort());
-        List<ClusterSecret> shared =
+        List<EpochSecret> shared =
                 gossip.keyring().secrets().stream().filter(it -> it.tag() == under).toList();
         try {
             if (!shared.isEmpty()) {
@@ -255,12 +257,12 @@ public final class Rejoiner {
     /// Tries the secrets in order, since a member may still use an older one.
     private JoinDialer.Welcome join(
             JoinAddress address,
-            List<ClusterSecret> secrets,
+            List<EpochSecret> secrets,
             @Nullable NodeRecord responder,
             @Nullable NodeRecord newerRecord)
             throws IOException {
         for (int i = 0; ; i++) {
-            ClusterSecret secret = secrets.get(i);
+            EpochSecret secret = secrets.get(i);
             try {
                 return new JoinDialer(
                                 host,
@@ -268,7 +270,8 @@ public final class Rejoiner {
                                 secret,
                                 node.identity(),
                                 _ -> null,
-                                newerRecord)
+                                newerRecord,
+                                this::isAdmin)
                         .join(List.of(address), gossip::recordAbove);
             } catch (JoinDialer.NotJoinedException e) {
                 JoinFailure reason = e.reason();
@@ -282,10 +285,17 @@ public final class Rejoiner {
         }
     }
 
+    private boolean isAdmin(IdentityKey node) {
+        return gossip.view().members().stream()
+                .map(Member::record)
+                .anyMatch(it -> it.identity().equals(node) && WorkerPolicy.speaksForSecrets(it));
+    }
+
     /// Finds out whether the agent that rejected all secrets is a member, and which epoch it has.
     private void identify(JoinAddress address, @Nullable NodeId expected) {
         List<NodeRecord> owners =
                 gossip.peerEpochs().members().stream()
+                        .filter(WorkerPolicy::speaksForSecrets)
                         .filter(
                                 it ->
                                         it.id().equals(expected)
@@ -305,11 +315,11 @@ public final class Rejoiner {
         owners.forEach(owner -> refusals.refusedAt(owner.id(), address));
     }
 
-    /// The saved seeds, and the addresses of the members in the given states.
+    /// The saved seeds, and the addresses of the admins in the given states.
     private Set<HostPort> seeds(Predicate<MemberState> states) {
         Set<HostPort> seeds = new LinkedHashSet<>(node.settings().seeds());
         gossip.view().members().stream()
-                .filter(member -> states.test(member.state()))
+                .filter(member -> states.test(member.state()) && !member.record().isWorker())
                 .forEach(member -> seeds.addAll(addresses(member.record())));
         return seeds;
     }

@@ -18,6 +18,7 @@ import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.SecretSchedule;
 import warren.control.Diagnosis;
 import warren.control.Durations;
@@ -100,7 +101,7 @@ public final class SecretFileExpiry {
     }
 
     /// Whether the secret is that of the file, and this node admits no new nodes with it.
-    boolean refuses(ClusterSecret secret) {
+    boolean refuses(EpochSecret secret) {
         SecretLifetime now = lifetimeNow();
         return isOfFile(secret) && ((now != null && now.hasExpired()) || isSecondCluster());
     }
@@ -108,7 +109,7 @@ public final class SecretFileExpiry {
     /// Call it before giving the newest secret to a new node, which could not join with a secret
     /// that this node [#refuses].
     void rotateIfRefused() throws IOException {
-        ClusterSecret newest = newest();
+        EpochSecret newest = newest();
         if (refuses(newest)) {
             gossip.secrets().rotateIfNewest(newest.tag());
         }
@@ -120,7 +121,7 @@ public final class SecretFileExpiry {
     /// gone for good. But a node that reaches fewer than half of the members waits. It may be cut
     /// off, and if its secret later won, the nodes that it has never heard of would be locked out.
     public void poll() {
-        ClusterSecret secret = newest();
+        EpochSecret secret = newest();
         SecretLifetime now = lifetime();
         if (stopped || schedule == null || now == null) {
             return;
@@ -151,7 +152,7 @@ public final class SecretFileExpiry {
     }
 
     public SecretFileStatus status() {
-        ClusterSecret secret = newest();
+        EpochSecret secret = newest();
         boolean admits = isOfFile(secret) && !refuses(secret);
         SecretLifetime now = admits ? lifetimeNow() : null;
         Duration limit = now == null ? null : now.limit();
@@ -187,16 +188,17 @@ public final class SecretFileExpiry {
     /// A cluster is confirmed once it has other members, and someone has rotated its secret on
     /// purpose. The rotation at the end of a limited lifetime is automatic, and confirms nothing.
     private boolean isUnconfirmed() {
-        List<ClusterSecret> secrets = gossip.keyring().secrets();
+        List<EpochSecret> secrets = gossip.keyring().secrets();
         return (secrets.size() <= (schedule != null ? 2 : 1) || gossip.view().listed().isEmpty())
                 && secrets.stream().anyMatch(this::isOfFile);
     }
 
-    private ClusterSecret newest() {
-        return gossip.keyring().newest().clusterSecret();
+    private EpochSecret newest() {
+        return gossip.keyring().newest().secret();
     }
 
-    private boolean isOfFile(ClusterSecret secret) {
-        return PresetSecret.hasCreated(secret, node.cluster().id());
+    private boolean isOfFile(EpochSecret secret) {
+        return secret instanceof ClusterSecret it
+                && PresetSecret.hasCreated(it, node.cluster().id());
     }
 }

@@ -4,6 +4,7 @@ package warren.agent.membership.member;
 import java.util.List;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Epochs;
 import warren.cluster.secret.Eviction;
 
@@ -21,7 +22,12 @@ public record Keyring(List<Epoch> epochs, List<Eviction> evictions) {
         return epochs.getFirst();
     }
 
-    public List<ClusterSecret> secrets() {
+    public List<EpochSecret> secrets() {
+        return epochs.stream().map(Epoch::secret).toList();
+    }
+
+    /// @throws IllegalStateException on a worker
+    public List<ClusterSecret> clusterSecrets() {
         return epochs.stream().map(Epoch::clusterSecret).toList();
     }
 

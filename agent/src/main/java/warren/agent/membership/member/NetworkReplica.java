@@ -189,10 +189,11 @@ public final class NetworkReplica {
         }
     }
 
-    /// The entry that gives a table this node's real reservation; null if the table has it.
+    /// The entry that gives a table this node's real reservation; null if the table has it,
+    /// and on a worker, whose entries no other node accepts.
     private @Nullable Reservation correctionOf(NetworkTable held) {
         NodeId self = gossip.own().id();
-        if (held.reservedBy(self) == reserved) {
+        if (held.reservedBy(self) == reserved || gossip.own().isWorker()) {
             return null;
         }
         long version = held.nextVersion(Reservation.key(self), host.millis());

@@ -99,6 +99,9 @@ final class RecordStore {
             return false;
         }
         NodeContent changed = change.apply(wanted.withSequence(own.sequence()));
+        if (own.isWorker()) { // other nodes would refuse the whole record
+            changed = changed.withTrusted(List.of());
+        }
         NodeContent content = RecordBudget.trim(changed);
         WebSocketUrl url = RecordBudget.entryPoint(content, wantedEntryPoint);
         boolean newer =

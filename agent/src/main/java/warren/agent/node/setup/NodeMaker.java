@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Identity;
+import warren.cluster.node.IdentityKey;
 import warren.cluster.node.Instance;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeAddress;
@@ -46,7 +48,9 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordBudget;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.control.Diagnosis;
 import warren.control.InitRequest;
 import warren.control.JoinRequest;
@@ -179,7 +183,18 @@ public final class NodeMaker {
         }
     }
 
-    private record Credentials(ClusterId cluster, ClusterSecret secret, JoinSeeds seeds) {}
+    /// @param limits null for an admin
+    /// @param issuer of an invitation; the only node that a new worker believes
+    private record Credentials(
+            ClusterId cluster,
+            EpochSecret secret,
+            JoinSeeds seeds,
+            @Nullable WorkerLimits limits,
+            @Nullable IdentityKey issuer) {
+        Credentials(ClusterId cluster, ClusterSecret secret, JoinSeeds seeds) {
+            this(cluster, secret, seeds, null, null);
+        }
+    }
 
     private Credentials fromSecretFile(JoinRequest request) throws IOException {
         ClusterSecret secret = SecretFile.parse(request.token());
@@ -215,7 +230,11 @@ public final class NodeMaker {
 
         attempt = new Attempt(invitation.cluster(), keys);
         return new Credentials(
-                invitation.cluster(), redeemed.secret(), seeds.startingWith(redeemed.at()));
+                invitation.cluster(),
+                redeemed.secret(),
+                seeds.startingWith(redeemed.at()),
+                redeemed.limits(),
+                invitation.issuer());
     }
 
     private JoinSeeds seeds(
@@ -237,13 +256,16 @@ public final class NodeMaker {
 
     private NewNode joining(Credentials credentials, NodeSettings settings) throws IOException {
         ClusterId id = credentials.cluster;
-        ClusterSecret secret = credentials.secret;
+        EpochSecret secret = credentials.secret;
         Keys keys = keysFor(id);
+        NodeContent content = content(settings, keys, id, secret.tag());
         OwnRecord record =
                 new OwnRecord(
                         keys,
                         id,
-                        content(settings, keys, id, secret.tag()),
+                        credentials.limits == null
+                                ? content
+                                : content.withLimits(credentials.limits),
                         settings.forgetAfter());
         files.saveKeys(keys.identity, keys.tunnelKey, id, List.of(secret), settings);
         JoinDialer.Welcome welcome = join(credentials, keys.identity, record);
@@ -267,7 +289,13 @@ public final class NodeMaker {
         JoinInitiator.Objection objection =
                 network -> joinRefusal(network, credentials, record.newest);
         return new JoinDialer(
-                        host, credentials.cluster, credentials.secret, identity, objection, null)
+                        host,
+                        credentials.cluster,
+                        credentials.secret,
+                        identity,
+                        objection,
+                        null,
+                        it -> Objects.equals(it, credentials.issuer))
                 .joinPatiently(credentials.seeds.addresses(), record::above);
     }
 
@@ -445,7 +473,7 @@ public final class NodeMaker {
         }
 
         SavedNode node(
-                ClusterSecret secret,
+                EpochSecret secret,
                 NodeSettings settings,
                 ClusterDescriptor cluster,
                 NodeRecord own,

@@ -28,7 +28,7 @@ import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Epochs;
 import warren.cluster.store.PendingPeer;
 import warren.net.IpPrefix;
@@ -70,10 +70,10 @@ final class FrozenStateTest {
         assertEquals("[192.168.0.3:51820]", node.settings().endpoints().toString());
         assertEquals("192.168.0.2:51821", node.settings().seeds().getFirst().toString());
 
-        assertEquals(List.of(3, 2, 1), node.secrets().stream().map(ClusterSecret::number).toList());
+        assertEquals(List.of(3, 2, 1), node.secrets().stream().map(EpochSecret::number).toList());
         assertEquals(
                 node.own().content().epochs(),
-                node.secrets().stream().map(ClusterSecret::tag).toList());
+                node.secrets().stream().map(EpochSecret::tag).toList());
         assertTrue(new Epochs(files.secrets().epochs()).isSound(cluster.id()));
         assertEquals(
                 List.of("e " + status.at("/secret/evicted/0/id").stringValue()),

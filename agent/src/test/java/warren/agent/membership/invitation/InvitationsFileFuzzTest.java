@@ -18,16 +18,21 @@ final class InvitationsFileFuzzTest {
 
     @FuzzTest
     void file(byte[] body) {
-        byte[] file = StateFiles.seal(InvitationsFile.KIND, new WireWriter().put(ISSUER).put(body));
+        assertReadBack(InvitationsFile.KIND, body);
+        assertReadBack(InvitationsFile.WORKER_KIND, body);
+    }
+
+    private static void assertReadBack(int kind, byte[] body) {
+        byte[] file = StateFiles.seal(kind, new WireWriter().put(ISSUER).put(body));
         List<IssuedInvitation> entries;
         try {
-            entries = InvitationsFile.parse(ISSUER, file);
+            entries = InvitationsFile.parse(kind, ISSUER, file);
         } catch (IllegalArgumentException _) {
             return;
         }
         entries.forEach(IssuedInvitation::status);
-        assertArrayEquals(file, InvitationsFile.encode(ISSUER, entries));
-        assertEquals(List.of(), InvitationsFile.parse(new NodeId(3, 4), file));
+        assertArrayEquals(file, InvitationsFile.encode(kind, ISSUER, entries));
+        assertEquals(List.of(), InvitationsFile.parse(kind, new NodeId(3, 4), file));
     }
 
     @FuzzTest

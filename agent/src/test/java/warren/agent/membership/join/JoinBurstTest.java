@@ -152,7 +152,10 @@ class JoinBurstTest {
         List<JoinAddress> seeds = JoinAddress.tcp(List.of(running.seed()));
         StateDirectory state = StateDirectory.open(directory.resolve(node.own().name()));
         ClusterSecret secret =
-                new Redeemer(host, state, invitation(OPEN)).redeem(seeds, _ -> null).secret();
+                (ClusterSecret)
+                        new Redeemer(host, state, invitation(OPEN))
+                                .redeem(seeds, _ -> null)
+                                .secret();
         return new JoinDialer(host, TestNodes.CLUSTER, secret, node.identity(), _ -> null, null)
                 .joinPatiently(seeds, _ -> node.own());
     }

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
+import warren.cluster.node.Nodes;
+import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.WorkerLimits;
+import warren.cluster.secret.ClusterSecret;
+import warren.control.AccessRequest;
+import warren.control.Diagnosis;
+import warren.control.InviteRequest;
+import warren.control.JoinRequest;
+import warren.control.NetworkRequest;
+import warren.control.NewInvitation;
+import warren.control.NodeRequest;
+import warren.control.RefusedException;
+import warren.control.Routes;
+import warren.net.IpAddress;
+
+/// Agents that join as workers, on in-memory machines with real state files.
+@ExtendWith(FastCurves.class)
+final class WorkerAgentsTest {
+    @AutoClose private Agents agents;
+    private Agent admin;
+    private Agent worker;
+
+    @BeforeEach
+    void start(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
+        agents = new Agents(directory, Long.getLong("warren.seed", 1));
+        admin = agents.init("home");
+        worker = join("vps", invite());
+    }
+
+    private NewInvitation invite() throws IOException {
+        return invite(Nodes.LIMITS);
+    }
+
+    private NewInvitation invite(WorkerLimits limits) throws IOException {
+        return admin.components()
+                .joins
+                .invitations
+                .createForWorker(new InviteRequest(null, null), limits);
+    }
+
+    private Agent join(String name, NewInvitation invitation) throws IOException {
+        Agent agent = agents.new Agent(name);
+        agent.join(new JoinRequest(invitation.invitation(), name, List.of(), false, null, null));
+        return agent;
+    }
+
+    private static List<Integer> tags(Agent agent) throws IOException {
+        return agent.components().gossip.keyring().tags();
+    }
+
+    @Test
+    void aWorkerFollowsRotationsAndEvictionsAcrossRestarts() throws IOException {
+        Agent runner = join("runner", invite());
+        agents.attachAll();
+        agents.settle();
+
+        admin.daemon().call(Routes.EVICT, new NodeRequest("runner"));
+        agents.destroy(runner);
+        worker.restart();
+        admin.daemon().call(Routes.ROTATE_SECRET);
+        agents.pass(Duration.ofSeconds(15));
+        worker.restart();
+        agents.settle();
+
+        assertEquals(tags(admin), tags(worker));
+        assertEquals(1, worker.components().gossip.view().members().size());
+        assertEquals(Nodes.LIMITS, worker.components().gossip.view().own().content().limits());
+    }
+
+    @Test
+    void aWorkerOutsideTheDefaultNetworkAttachesOnlyToItsOwn() throws IOException {
+        admin.daemon()
+                .call(Routes.CREATE_NETWORK, new NetworkRequest("ci", "10.100.192.0/24", false));
+        var limits = new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(1), Set.of(), false, false);
+        Agent runner = join("runner", invite(limits));
+        runner.restart();
+        IpAddress job = IpAddress.parse("10.100.192.9");
+        MemoryContainer.start(runner, "job", job, null);
+        agents.pass(Duration.ofSeconds(5));
+
+        assertEquals(runner.saved().own().id(), admin.components().core.map().get().owner(job));
+        String line = Diagnosis.of(assertThrows(RefusedException.class, runner::attach)).line();
+        assertTrue(line.contains("its invitation does not list the network"), line);
+    }
+
+    @Test
+    void noFileOfAWorkerHasAClusterSecret() throws IOException {
+        admin.daemon().call(Routes.ROTATE_SECRET);
+        agents.pass(Duration.ofSeconds(15));
+        assertEquals(tags(admin), tags(worker));
+
+        for (ClusterSecret secret : admin.components().gossip.keyring().clusterSecrets()) {
+            String wanted = new String(secret.toBytes(), ISO_8859_1);
+            assertTrue(allFiles(admin).contains(wanted));
+            assertFalse(allFiles(worker).contains(wanted));
+        }
+    }
+
+    private static String allFiles(Agent agent) throws IOException {
+        StringBuilder all = new StringBuilder();
+        try (Stream<Path> files = Files.walk(agent.file(""))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                all.append(Files.readString(file, ISO_8859_1));
+            }
+        }
+        return all.toString();
+    }
+
+    @Test
+    void aWorkerSendsAdministrationToAnAdmin() {
+        Daemon api = worker.daemon();
+        for (Executable request :
+                List.<Executable>of(
+                        () -> api.call(Routes.TOKEN),
+                        () -> api.call(Routes.CREATE_INVITATION, new InviteRequest(null, null)),
+                        () -> api.call(Routes.ROTATE_SECRET),
+                        () -> api.call(Routes.FORCE_EVICT, new NodeRequest("home")),
+                        () -> api.call(Routes.CREATE_NETWORK, new NetworkRequest("a", null, false)),
+                        () -> api.call(Routes.SET_ACCESS, new AccessRequest("db", "*", null)))) {
+            String line = Diagnosis.of(assertThrows(RefusedException.class, request)).line();
+            assertTrue(line.contains("run this command on an admin"), line);
+        }
+    }
+
+    @Test
+    void aRuleFromAnAdminIsConfirmedByAWorker() throws IOException {
+        agents.pass(Duration.ofSeconds(5));
+        admin.daemon().call(Routes.SET_ACCESS, new AccessRequest("db", "web", null));
+        assertEquals(1, worker.daemon().call(Routes.ACCESS).size());
+    }
+
+    @Test
+    void anInvitationStillAdmitsOnlyAWorkerAfterTheIssuersRestart() throws IOException {
+        NewInvitation invitation = invite();
+        assertFalse(Files.exists(admin.file(NodeFiles.INVITATIONS)), "0.3.0 would redeem it");
+        admin.restart();
+
+        assertTrue(join("runner", invitation).components().gossip.view().own().isWorker());
+    }
+
+    @Test
+    void theSecretsOfTheOtherRoleCountAsDamage() throws IOException {
+        admin.daemon().close();
+        Files.copy(
+                worker.file(NodeFiles.SECRETS),
+                admin.file(NodeFiles.SECRETS),
+                StandardCopyOption.REPLACE_EXISTING);
+        admin.restart();
+
+        String status = admin.status().jsonText();
+        assertTrue(status.contains("it belongs to a worker"), status);
+    }
+}
