@@ -11,6 +11,7 @@ module warren.cluster {
     exports warren.cluster.network;
     exports warren.cluster.probe;
     exports warren.cluster.secret;
+    exports warren.cluster.policy;
     exports warren.cluster.join;
     exports warren.cluster.address;
     exports warren.cluster.gossip;

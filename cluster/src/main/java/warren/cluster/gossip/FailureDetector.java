@@ -16,6 +16,7 @@ import warren.cluster.node.BoundedMap;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireWriter;
+import warren.cluster.policy.WorkerPolicy;
 
 /// The failure detector: probes one peer of the ring each second, first directly and then
 /// indirectly, through other peers. Confined to the gossip loop.

@@ -29,6 +29,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WireWriter;
+import warren.cluster.policy.WorkerPolicy;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Eviction;

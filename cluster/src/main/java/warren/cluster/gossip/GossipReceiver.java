@@ -10,6 +10,7 @@ import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WireReader;
+import warren.cluster.policy.WorkerPolicy;
 import warren.net.IpAddress;
 
 /// Checks a datagram that came through the tunnel: length, source address, version, MAC. Applies
@@ -136,9 +137,31 @@ final class GossipReceiver {
         return false;
     }
 
+    private static WorkerPolicy.Input inputOf(GossipDatagram datagram) {
+        return switch (datagram) {
+            case GossipDatagram.Ping _,
+                    GossipDatagram.Ack _,
+                    GossipDatagram.PingRequest _,
+                    GossipDatagram.Updates _,
+                    GossipDatagram.Malformed _ ->
+                    WorkerPolicy.Input.PROBE;
+            case GossipDatagram.SyncRoot _,
+                    GossipDatagram.SyncBuckets _,
+                    GossipDatagram.SyncEntries _,
+                    GossipDatagram.SyncWant _,
+                    GossipDatagram.NameOffers _,
+                    GossipDatagram.NameWant _ ->
+                    WorkerPolicy.Input.SYNC;
+            case GossipDatagram.NamePush _ -> WorkerPolicy.Input.NAME_PAGE;
+            case GossipDatagram.NameBuckets _, GossipDatagram.NetworkDigest _ ->
+                    WorkerPolicy.Input.DIGEST;
+            case GossipDatagram.NetworkEntries _ -> WorkerPolicy.Input.NETWORK_ENTRIES;
+        };
+    }
+
     private @Nullable GossipDrop dispatch(
             MemberEntry from, int number, GossipDatagram datagram, long nowNanos) {
-        WorkerPolicy.Decision decision = WorkerPolicy.decide(from.record, datagram);
+        WorkerPolicy.Decision decision = WorkerPolicy.decide(from.record, inputOf(datagram));
         boolean believed = decision == WorkerPolicy.Decision.ACCEPT;
         if (decision == WorkerPolicy.Decision.ASK_ADMIN) {
             if (datagram instanceof GossipDatagram.NetworkEntries(List<NetworkEntry> entries)) {

@@ -13,6 +13,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
+import warren.cluster.policy.WorkerPolicy;
 
 /// The states of all other members, and the only place that changes them. Claims about this node go
 /// to [OwnState]. Confined to the gossip loop.

@@ -4,6 +4,7 @@ package warren.cluster.gossip;
 import java.util.random.RandomGenerator;
 import warren.cluster.gossip.Gossip.Outbox;
 import warren.cluster.node.MemberState;
+import warren.cluster.policy.WorkerPolicy;
 
 /// Decides when the owner should try the join exchange on the underlay, because nodes cannot be
 /// reached through the tunnel. There are three cases. A node that heard others and now hears no

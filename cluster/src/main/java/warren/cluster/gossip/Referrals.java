@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.BoundedMap;
+import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.policy.WorkerPolicy;
 
 /// Applies [WorkerPolicy] to updates. Asks an admin about the nodes that only a worker has
 /// reported,
@@ -39,7 +41,7 @@ final class Referrals {
     /// The part of an update to apply; null if there is none.
     @Nullable GossipUpdate filter(MemberEntry from, GossipUpdate update, long nowNanos) {
         WorkerPolicy.Decision decision =
-                WorkerPolicy.decide(from.record, update, context.self().id, context.roster()::get);
+                from.record.isWorker() ? decide(from, update) : WorkerPolicy.Decision.ACCEPT;
         if (decision == WorkerPolicy.Decision.ACCEPT) {
             return update;
         }
@@ -58,6 +60,28 @@ final class Referrals {
             check(from, report, decision, nowNanos);
         }
         return null;
+    }
+
+    private WorkerPolicy.Decision decide(MemberEntry from, GossipUpdate update) {
+        return switch (update) {
+            case GossipUpdate.State it -> decide(from, it.about(), it.state());
+            case GossipUpdate.Node it -> decide(from, it.about(), it.state());
+            case GossipUpdate.RollCall _ ->
+                    WorkerPolicy.decide(from.record, WorkerPolicy.Input.PROBE);
+            case GossipUpdate.Offer _, GossipUpdate.Page _ ->
+                    WorkerPolicy.decide(from.record, WorkerPolicy.Input.NAME_PAGE);
+        };
+    }
+
+    private WorkerPolicy.Decision decide(MemberEntry from, NodeId about, MemberState reported) {
+        if (about.equals(context.self().id)) {
+            return WorkerPolicy.Decision.ACCEPT; // this node refutes what is wrong
+        }
+        MemberEntry it = context.roster().get(about);
+        return WorkerPolicy.decideReport(
+                from.record,
+                it == null ? null : new KnownNode(it.record, it.state, it.incarnation),
+                reported);
     }
 
     private boolean isNewRecord(GossipUpdate.State report) {

@@ -19,6 +19,7 @@ import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.policy.WorkerPolicy;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.EpochSecret;

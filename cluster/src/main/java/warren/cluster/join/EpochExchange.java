@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import warren.cluster.gossip.WorkerPolicy;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.LabelledHash;
@@ -14,6 +13,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.policy.WorkerPolicy;
 
 /// Lets two members that share no secret tell each other the number of their newest secret. Their
 /// identity keys authenticate the exchange, which grants no access. See

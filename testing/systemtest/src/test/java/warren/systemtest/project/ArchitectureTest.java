@@ -51,12 +51,13 @@ final class ArchitectureTest {
             tunnel.cipher may use
             cluster.node may use
             cluster.secret may use node
-            cluster.join may use node secret
+            cluster.policy may use node secret
+            cluster.join may use node secret policy
             cluster.probe may use node
             cluster.store may use node secret
             cluster.address may use node store
             cluster.network may use node store
-            cluster.gossip may use node secret join network""";
+            cluster.gossip may use node secret policy join network""";
 
     /// Modules whose packages are all listed above.
     private static final Set<String> LISTED = Set.of("tunnel", "cluster");

@@ -1,24 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-package warren.cluster.gossip;
+package warren.cluster.policy;
 
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.WorkerSecret;
 
-/// Every decision about a worker's input. An admin may send anything. The switches have no default,
-/// so a new kind of message does not compile without a decision. `docs/adr/0048` has the reasons.
-/// Pure.
+/// Every decision about a worker's input. An admin may send anything. Each protocol maps its
+/// messages to an [Input], and no switch has a default, so a new kind of message does not compile
+/// without a decision. `docs/adr/0048` has the reasons. Pure.
 public final class WorkerPolicy {
     private WorkerPolicy() {}
 
-    enum Decision {
+    public enum Input {
+        /// A ping, an answer or a roll call. Each report that it carries gets its own decision.
+        PROBE,
+        /// A step of comparing member tables or name pages.
+        SYNC,
+        /// A page of names, which has the signature of its own node.
+        NAME_PAGE,
+        /// Hashes that would prove this node's networks or names to be up to date.
+        DIGEST,
+        NETWORK_ENTRIES
+    }
+
+    public enum Decision {
         ACCEPT,
         /// The message may be true, but only an admin's word counts.
         ASK_ADMIN,
@@ -30,71 +41,38 @@ public final class WorkerPolicy {
         ANSWER_ONLY
     }
 
-    /// The updates and states inside an accepted datagram each get their own decision.
-    static Decision decide(NodeRecord sender, GossipDatagram datagram) {
+    public static Decision decide(NodeRecord sender, Input input) {
         if (!sender.isWorker()) {
             return Decision.ACCEPT;
         }
-        return switch (datagram) {
-            case GossipDatagram.Ping _,
-                    GossipDatagram.Ack _,
-                    GossipDatagram.PingRequest _,
-                    GossipDatagram.Updates _,
-                    GossipDatagram.SyncRoot _,
-                    GossipDatagram.SyncBuckets _,
-                    GossipDatagram.SyncEntries _,
-                    GossipDatagram.SyncWant _,
-                    GossipDatagram.NameOffers _,
-                    GossipDatagram.NameWant _,
-                    GossipDatagram.NamePush _,
-                    GossipDatagram.Malformed _ ->
-                    Decision.ACCEPT;
-            case GossipDatagram.NameBuckets _, GossipDatagram.NetworkDigest _ ->
-                    Decision.ANSWER_ONLY;
-            case GossipDatagram.NetworkEntries _ -> Decision.ASK_ADMIN;
+        return switch (input) {
+            case PROBE, SYNC, NAME_PAGE -> Decision.ACCEPT;
+            case DIGEST -> Decision.ANSWER_ONLY;
+            case NETWORK_ENTRIES -> Decision.ASK_ADMIN;
         };
     }
 
-    /// @param sender the node that sealed the datagram, never the accuser that an update names
-    /// @param others the entry of another node; null if the node is unknown
-    static Decision decide(
-            NodeRecord sender,
-            GossipUpdate update,
-            NodeId self,
-            Function<NodeId, @Nullable MemberEntry> others) {
+    /// Decides on a report about a node other than the receiver. A worker adds no node, forgets
+    /// none, and restores no node but itself. Either change would move addresses between nodes.
+    ///
+    /// @param sender the node that sealed the datagram, never the accuser that a report names
+    /// @param about as the receiver knows it; null if the node is unknown
+    public static Decision decideReport(
+            NodeRecord sender, @Nullable KnownNode about, MemberState reported) {
         if (!sender.isWorker()) {
             return Decision.ACCEPT;
         }
-        return switch (update) {
-            case GossipUpdate.State it ->
-                    it.about().equals(self)
-                            ? Decision.ACCEPT
-                            : decideReport(sender, others.apply(it.about()), it.state());
-            case GossipUpdate.Node it ->
-                    it.about().equals(self)
-                            ? Decision.ACCEPT
-                            : decideReport(sender, others.apply(it.about()), it.state());
-            // A page has the signature of its own node.
-            case GossipUpdate.RollCall _, GossipUpdate.Offer _, GossipUpdate.Page _ ->
-                    Decision.ACCEPT;
-        };
-    }
-
-    /// A worker adds no node, forgets none, and restores no node but itself. Either change would
-    /// move addresses from one node to another.
-    private static Decision decideReport(
-            NodeRecord sender, @Nullable MemberEntry about, MemberState reported) {
         if (about == null
                 || reported == MemberState.FORGOTTEN
-                || (!about.state.isListed() && !about.id.equals(sender.id()))) {
+                || (!about.state().isListed() && !about.record().id().equals(sender.id()))) {
             return Decision.ASK_ADMIN;
         }
-        return speaksForHealth(sender, about.record) ? Decision.ACCEPT : Decision.TEST;
+        return speaksForHealth(sender, about.record()) ? Decision.ACCEPT : Decision.TEST;
     }
 
     /// Whether this node believes a member's report, or indirect answer, that a node runs or does
     /// not.
-    static boolean speaksForHealth(NodeRecord member, NodeRecord about) {
+    public static boolean speaksForHealth(NodeRecord member, NodeRecord about) {
         return !member.isWorker() || about.isWorker();
     }
 
