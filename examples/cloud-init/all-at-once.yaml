@@ -3,6 +3,9 @@
 # docs/guides/automation.md. Replace the three placeholders below: the secret, which is the same on all hosts,
 # the URL of a published release, and the address of the first host, which is empty on that host itself.
 #
+# All these hosts become admins. For public servers and CI runners, use user-data.yaml with
+# `warren invite --worker` instead.
+#
 # User data stays readable, so the secret admits hosts for only one hour after `warren init`. Hosts that come
 # later need an invitation. If yours take longer, add an option such as `--rotate-after 6h` to `warren init`.
 write_files:

@@ -2,9 +2,12 @@
 # Installs Warren on Debian, Ubuntu, RHEL or Fedora, and joins a cluster. Replace
 # INVITATION and RELEASE_URL. See docs/guides/automation.md.
 #
+# Create the invitation on a permanent admin, for example with
+# `warren invite --worker --names web --uses 1000 --ttl 90d`. User data stays readable, and without
+# --worker, anyone who reads it could take over the cluster.
+#
 # For an autoscaling group or spot instances, append --ephemeral to the last line. The cluster then
-# forgets a VM ten minutes after it has vanished, and frees its addresses. Create the invitation
-# on a permanent node, for example with `warren invite --uses 1000 --ttl 90d`.
+# forgets a VM ten minutes after it has vanished, and frees its addresses.
 write_files:
   - path: /etc/warren-invitation
     permissions: "0600"

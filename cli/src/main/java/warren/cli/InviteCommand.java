@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import warren.control.DialRequest;
 import warren.control.DialStatus;
 import warren.control.InvitationStatus;
@@ -13,6 +14,8 @@ import warren.control.Message;
 import warren.control.NewInvitation;
 import warren.control.RevokeRequest;
 import warren.control.Routes;
+import warren.control.WorkerInviteRequest;
+import warren.control.WorkerRights;
 
 /// `warren invite`, `invite list` and `invite revoke`.
 final class InviteCommand {
@@ -28,12 +31,33 @@ final class InviteCommand {
                     "HOST[:PORT]",
                     "connect to the new node, if it cannot reach this node");
 
+    private static final Option WORKER =
+            Option.flag("--worker", "admit a worker, which cannot administer the cluster");
+    private static final Option NETWORK =
+            Option.repeatable(
+                    "--network",
+                    "NAME",
+                    "a network that the worker may use; repeatable (default: warren)");
+    private static final Option NAMES =
+            Option.repeatable(
+                    "--names",
+                    "NAME,...",
+                    "the container names that the worker may use (default: none)");
+    private static final Option SHARE =
+            Option.flag("--share", "let the labels of the worker's containers configure proxies");
+    private static final Option DEVICES =
+            Option.valued(
+                    "--devices",
+                    "NODE",
+                    "let the worker be a gateway, for devices named NAME.NODE");
+    private static final List<Option> RIGHTS = List.of(NETWORK, NAMES, SHARE, DEVICES);
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "invite",
                     "print an invitation for a new node, or list or revoke invitations",
                     List.of("[list|revoke]", "[ID]"),
-                    List.of(TTL, USES, DIAL, Option.JSON),
+                    List.of(WORKER, NETWORK, NAMES, SHARE, DEVICES, TTL, USES, DIAL, Option.JSON),
                     InviteCommand::run);
 
     private InviteCommand() {}
@@ -43,6 +67,12 @@ final class InviteCommand {
         String action = arguments.optionalOperand(0);
         if (action != null && (arguments.has(TTL) || arguments.has(USES) || arguments.has(DIAL))) {
             throw new UsageException("--ttl, --uses and --dial apply only to a new invitation");
+        }
+        if (!arguments.has(WORKER) && RIGHTS.stream().anyMatch(arguments::has)) {
+            throw new UsageException("--network, --names, --share and --devices need --worker");
+        }
+        if (action != null && arguments.has(WORKER)) {
+            throw new UsageException("--worker applies only to a new invitation");
         }
         switch (action) {
             case null -> create(arguments, console);
@@ -64,27 +94,55 @@ final class InviteCommand {
         }
         PrintStream out = console.secretOut();
         ForwarderWarnings.warnOfFailedListener(console);
-        NewInvitation created =
-                dial == null
-                        ? console.agent()
-                                .call(
-                                        Routes.CREATE_INVITATION,
-                                        new InviteRequest(ttl.toSeconds(), uses))
-                        : console.agent()
-                                .call(
-                                        Routes.CREATE_DIALED_INVITATION,
-                                        new DialRequest(dial, ttl.toSeconds()));
+        NewInvitation created = request(arguments, ttl.toSeconds(), uses, console);
         if (arguments.has(Option.JSON)) {
             out.println(created.jsonText());
             return;
         }
         created.warnings().forEach(warning -> console.errors().paragraph("note: ", warning));
 
+        WorkerRights rights = created.worker();
+        String role = rights == null ? "admin" : "worker";
         console.err()
                 .printf(
                         "Invitation %s admits %s until %s.%n",
-                        created.id(), uses == 1 ? "one node" : uses + " nodes", created.expires());
+                        created.id(),
+                        uses == 1 ? "one " + role : uses + " " + role + "s",
+                        created.expires());
+        console.err()
+                .println(
+                        rights == null
+                                ? "An admin controls the whole cluster. For a public server, use --worker."
+                                : "Limits: " + rights.describe());
         out.println(created.invitation());
+    }
+
+    private static NewInvitation request(Arguments arguments, long ttl, int uses, Console console)
+            throws IOException {
+        String dial = arguments.value(DIAL);
+        if (arguments.has(WORKER)) {
+            var rights =
+                    new WorkerRights(
+                            split(arguments.values(NETWORK)),
+                            split(arguments.values(NAMES)),
+                            arguments.has(SHARE),
+                            arguments.value(DEVICES));
+            return console.agent()
+                    .call(
+                            Routes.CREATE_WORKER_INVITATION,
+                            new WorkerInviteRequest(rights, ttl, uses, dial));
+        }
+        return dial == null
+                ? console.agent().call(Routes.CREATE_INVITATION, new InviteRequest(ttl, uses))
+                : console.agent().call(Routes.CREATE_DIALED_INVITATION, new DialRequest(dial, ttl));
+    }
+
+    private static List<String> split(List<String> values) {
+        return values.stream()
+                .flatMap(it -> Stream.of(it.split(",", -1)))
+                .map(String::strip)
+                .filter(it -> !it.isEmpty())
+                .toList();
     }
 
     private static void list(Arguments arguments, Console console)
@@ -97,13 +155,14 @@ final class InviteCommand {
             console.out().println(Message.jsonText(invitations));
             return;
         }
-        Table table = new Table("ID", "STATE", "USED", "EXPIRES");
+        Table table = new Table("ID", "STATE", "USED", "EXPIRES", "ROLE");
         for (InvitationStatus each : invitations) {
             table.add(
                     each.id(),
                     each.state(),
                     each.usedBy().size() + "/" + each.uses(),
-                    each.expires());
+                    each.expires(),
+                    each.worker() ? "worker" : "admin");
         }
         table.print(console.out());
 

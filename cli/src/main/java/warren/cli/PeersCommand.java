@@ -3,13 +3,18 @@ package warren.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import warren.control.Message;
 import warren.control.PathInfo;
 import warren.control.PeerStatus;
 import warren.control.ReportText;
 import warren.control.Routes;
+import warren.control.WorkerRights;
+import warren.control.text.NameList;
 import warren.net.port.Loopback;
 
 /// `warren peers`: the other nodes, and how this one reaches them.
@@ -64,6 +69,7 @@ final class PeersCommand {
                         ">MTU",
                         "VERSION",
                         "CAPABILITIES",
+                        "ROLE",
                         "BLOCKS");
         for (PeerStatus peer : peers) {
 
@@ -80,13 +86,29 @@ final class PeersCommand {
                     String.valueOf(peer.mtu()),
                     version(peer.version()),
                     peer.capabilities().isEmpty() ? "-" : String.join(",", peer.capabilities()),
+                    peer.worker() == null ? "admin" : "worker",
                     peer.blocks().isEmpty() ? "-" : String.join(" ", peer.blocks()));
         }
         table.print(out);
+        printLimits(peers, report);
         peers.stream()
                 .flatMap(peer -> peer.problems().stream())
                 .distinct()
                 .forEach(problem -> report.paragraph("problem: ", problem));
+    }
+
+    /// Workers with the same limits, such as CI runners, share a line.
+    private static void printLimits(List<PeerStatus> peers, ReportText report) {
+        Map<String, List<String>> workers = new TreeMap<>();
+        for (PeerStatus peer : peers) {
+            WorkerRights rights = peer.worker();
+            if (rights != null) {
+                workers.computeIfAbsent(rights.describe(), _ -> new ArrayList<>()).add(peer.name());
+            }
+        }
+        workers.forEach(
+                (limits, names) ->
+                        report.paragraph("limits: ", NameList.of(names, 3) + " (" + limits + ")"));
     }
 
     static String version(@Nullable String version) {

@@ -10,6 +10,7 @@ import warren.control.PeerCount;
 import warren.control.ReportText;
 import warren.control.SecretStatus;
 import warren.control.Status;
+import warren.control.WorkerRights;
 
 /// Formats `warren status` as text.
 final class StatusText {
@@ -83,6 +84,7 @@ final class StatusText {
             Status status, NodeStatus node, StatusExtras extras, ReportText report) {
         KeyValueTable facts = new KeyValueTable();
         facts.add("node", node.name() + " (" + node.id() + ")");
+        facts.add("role", WorkerRights.role(node.worker()));
         facts.add("version", version(node));
         if (extras.build() != null) {
             facts.add("commit", Objects.requireNonNullElse(extras.build().commit(), "unknown"));

@@ -120,7 +120,8 @@ final class Training {
                         List.of("10.100.0.0/26"),
                         List.of("192.0.2.1:51820"),
                         null,
-                        List.of());
+                        List.of(),
+                        null);
         return new Status(
                 Status.State.JOINED,
                 "0123456789",
@@ -157,7 +158,8 @@ final class Training {
                 List.of(),
                 new PathInfo(PathInfo.Kind.DIRECT, null, null),
                 null,
-                false);
+                false,
+                null);
     }
 
     private static ClusterContainer container() {

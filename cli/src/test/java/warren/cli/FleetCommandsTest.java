@@ -116,7 +116,8 @@ final class FleetCommandsTest {
                         List.of(),
                         path,
                         forgetAfterSeconds,
-                        false);
+                        false,
+                        null);
         agent.answer("/v1/peers", 200, Message.jsonText(List.of(peer)));
     }
 

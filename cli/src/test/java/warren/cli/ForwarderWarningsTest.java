@@ -218,7 +218,8 @@ final class ForwarderWarningsTest {
     }
 
     private void answerEvictionAs(String name) {
-        var self = new NodeStatus(name, name, "", "", "", List.of(), List.of(), null, List.of());
+        var self =
+                new NodeStatus(name, name, "", "", "", List.of(), List.of(), null, List.of(), null);
         agent.answer("/v1/status", 200, "{\"state\":\"joined\",\"node\":" + self.jsonText() + "}");
         agent.answer("/v1/evict", 200, "{\"name\":\"entry\",\"id\":\"entry\"}");
         agent.answer(
@@ -259,7 +260,8 @@ final class ForwarderWarningsTest {
                         List.of(),
                         path(path, name),
                         forgetAfter,
-                        acceptsWebSocket)
+                        acceptsWebSocket,
+                        null)
                 .jsonText();
     }
 

@@ -23,18 +23,44 @@ import warren.control.NodeRef;
 import warren.control.Outcome;
 import warren.control.RefusedException;
 import warren.control.WaitingJoins;
+import warren.control.WorkerInviteRequest;
+import warren.control.WorkerRights;
 
 final class InviteCommandTest extends FakeAgentFixture {
     private static final String EXPIRES = "2030-01-02T03:04:05Z";
 
     @Test
     void printsOnlyTheInvitationOnStandardOutput() throws Exception {
-        NewInvitation created = new NewInvitation("warren2.x", "ab", EXPIRES, 3, List.of());
+        NewInvitation created = new NewInvitation("warren2.x", "ab", EXPIRES, 3, List.of(), null);
         agent.answer("/v1/invitations/create", 200, created.jsonText());
         assertEquals("warren2.x\n", run(Exit.DONE, "invite --ttl 15m --uses 3"));
         assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":900,\"uses\":3}"));
         assertEquals(created.jsonText() + "\n", run(Exit.DONE, "invite --json"));
         assertTrue(agent.requests().getLast().endsWith("{\"ttlSeconds\":3600,\"uses\":1}"));
+    }
+
+    @Test
+    void aWorkersInvitationHasItsOwnRouteAndStatesItsLimits() throws Exception {
+        var rights = new WorkerRights(List.of("ci"), List.of("a", "b", "c"), true, "vps");
+        agent.answer(
+                "/v1/invitations/worker",
+                200,
+                new NewInvitation("warren5.x", "ab", EXPIRES, 1, List.of(), rights).jsonText());
+
+        assertEquals(
+                "warren5.x\n",
+                run(
+                        Exit.DONE,
+                        "invite --worker --network ci --names a,b, --names c --share --devices vps"));
+        assertTrue(
+                agent.requests()
+                        .getLast()
+                        .endsWith(new WorkerInviteRequest(rights, 3600L, 1, null).jsonText()));
+        assertEquals(
+                "Invitation ab admits one worker until "
+                        + EXPIRES
+                        + ".\nLimits: networks: ci; names: a, b, c; shares labels; devices: NAME.vps\n",
+                err.toString(UTF_8));
     }
 
     @Test
@@ -47,18 +73,21 @@ final class InviteCommandTest extends FakeAgentFixture {
         agent.answer(
                 "/v1/invitations/create",
                 200,
-                new NewInvitation("warren2.x", "ab", EXPIRES, 1, List.of()).jsonText());
+                new NewInvitation("warren2.x", "ab", EXPIRES, 1, List.of(), null).jsonText());
         assertEquals("warren2.x\n", run(Exit.DONE, "invite"));
         assertTrue(err.toString(UTF_8).contains("unable to join: cannot listen"));
     }
 
     @Test
     void listsAndRevokes() throws Exception {
-        String entry = new InvitationStatus("ab", "open", EXPIRES, 3, List.of("cd")).jsonText();
+        String entry =
+                new InvitationStatus("ab", "open", EXPIRES, 3, List.of("cd"), false).jsonText();
         agent.answer("/v1/invitations", 200, "[" + entry + "]");
         agent.answer("/v1/invitations/revoke", 200, entry);
         assertEquals(
-                "ID  STATE  USED  EXPIRES\nab  open   1/3   " + EXPIRES + "\n",
+                "ID  STATE  USED  EXPIRES               ROLE\nab  open   1/3   "
+                        + EXPIRES
+                        + "  admin\n",
                 run(Exit.DONE, "invite list"));
         assertEquals("[" + entry + "]\n", run(Exit.DONE, "invite list --json"));
         assertEquals("[" + entry + "]\n", run(Exit.DONE, "invite ls --json"));
@@ -69,8 +98,8 @@ final class InviteCommandTest extends FakeAgentFixture {
 
     @Test
     void leaveAndEvictNameTheInvitationsThatTheyCancel() throws Exception {
-        var open = new InvitationStatus("ab", "open", EXPIRES, 3, List.of("cd"));
-        var used = new InvitationStatus("ef", "used", EXPIRES, 1, List.of("cd"));
+        var open = new InvitationStatus("ab", "open", EXPIRES, 3, List.of("cd"), false);
+        var used = new InvitationStatus("ef", "used", EXPIRES, 1, List.of("cd"), false);
         agent.answer("/v1/invitations", 200, Message.jsonText(List.of(open, used)));
         agent.answer("/v1/leave", 200, new Membership("c", "n", "web", "i", "a").jsonText());
         String cancelled =
@@ -103,6 +132,9 @@ final class InviteCommandTest extends FakeAgentFixture {
                 "invite --ttl 1M",
                 "invite --uses 0",
                 "invite other",
+                "invite --names web",
+                "invite --share",
+                "invite list --worker",
                 "invite --dial a --uses 2",
                 "invite list --dial a",
                 "invite list ab",

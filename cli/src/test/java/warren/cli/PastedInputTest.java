@@ -55,7 +55,7 @@ final class PastedInputTest {
             agent.answer(
                     "/v1/invitations/create",
                     200,
-                    new NewInvitation(token, "0a1b2c3d", "2030-01-02T03:04:05Z", 1, List.of())
+                    new NewInvitation(token, "0a1b2c3d", "2030-01-02T03:04:05Z", 1, List.of(), null)
                             .jsonText());
             agent.answer("/v1/join", 409, "{\"error\":\"no\"}");
             for (String uses : List.of("1", "20")) {

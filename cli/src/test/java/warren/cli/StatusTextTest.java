@@ -76,7 +76,8 @@ final class StatusTextTest {
                                 List.of("10.100.0.64/26", "10.100.7.3/32"),
                                 List.of(),
                                 "0.1.0",
-                                List.of("name-push", "networks")),
+                                List.of("name-push", "networks"),
+                                null),
                         List.of(
                                 new ContainerStatus("web", "10.100.0.65"),
                                 new ContainerStatus("database", "10.100.7.3")),
@@ -147,7 +148,8 @@ final class StatusTextTest {
                                 List.of("cannot read gossip datagrams sent by beta"),
                                 new PathInfo(PathInfo.Kind.DIRECT, null, null),
                                 null,
-                                false),
+                                false,
+                                null),
                         new PeerStatus(
                                 "gamma-in-berlin",
                                 "c1b2c3d4e5f6",
@@ -165,7 +167,8 @@ final class StatusTextTest {
                                 List.of(),
                                 new PathInfo(PathInfo.Kind.NONE, null, null),
                                 null,
-                                false));
+                                false,
+                                null));
         assertEquals(
                 """
                 NAME             ID        STATE  PATH    ENDPOINT         HANDSHAKE  RECEIVED   SENT   MTU  VERSION  CAPABILITIES        BLOCKS

@@ -9,8 +9,10 @@ import java.util.List;
 /// @param expires in RFC 3339 format, UTC
 /// @param uses how many nodes it admits in total
 /// @param usedBy the IDs of the nodes that redeemed it
+/// @param worker whether it admits workers instead of admins
 public record InvitationStatus(
-        String id, String state, String expires, int uses, List<String> usedBy) implements Message {
+        String id, String state, String expires, int uses, List<String> usedBy, boolean worker)
+        implements Message {
     public InvitationStatus {
         usedBy = List.copyOf(usedBy);
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param endpoints the addresses at which others try to reach it
 /// @param version its release; null if unknown
 /// @param capabilities the optional protocol features it advertises
+/// @param worker null for an admin
 public record NodeStatus(
         String name,
         String id,
@@ -24,7 +25,8 @@ public record NodeStatus(
         List<String> blocks,
         List<String> endpoints,
         @Nullable String version,
-        List<String> capabilities)
+        List<String> capabilities,
+        @Nullable WorkerRights worker)
         implements Message {
     public NodeStatus {
         capabilities = List.copyOf(capabilities);

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param problems what it sent recently that this node cannot read, one sentence each
 /// @param forgetAfterSeconds the timeout of an ephemeral peer; null for a permanent one
 /// @param acceptsWebSocket whether the peer is an entry point
+/// @param worker null for an admin
 public record PeerStatus(
         String name,
         String id,
@@ -39,7 +40,8 @@ public record PeerStatus(
         List<String> problems,
         PathInfo pathInfo,
         @Nullable Long forgetAfterSeconds,
-        boolean acceptsWebSocket)
+        boolean acceptsWebSocket,
+        @Nullable WorkerRights worker)
         implements Message {
     public PeerStatus {
         capabilities = List.copyOf(capabilities);

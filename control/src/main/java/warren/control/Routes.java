@@ -81,6 +81,12 @@ public final class Routes {
                     object(DialRequest.class),
                     object(NewInvitation.class),
                     QUICK);
+    public static final Route<WorkerInviteRequest, NewInvitation> CREATE_WORKER_INVITATION =
+            post(
+                    "/v1/invitations/worker",
+                    object(WorkerInviteRequest.class),
+                    object(NewInvitation.class),
+                    QUICK);
     public static final Route<Empty, List<DialStatus>> INVITATION_DIALS =
             get("/v1/invitations/dial", array(DialStatus.class), QUICK);
     public static final Route<RevokeRequest, InvitationStatus> REVOKE_INVITATION =

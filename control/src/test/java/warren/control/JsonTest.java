@@ -22,7 +22,8 @@ class JsonTest {
                     List.of("10.100.4.0/26"),
                     List.of("192.0.2.1:51820"),
                     null,
-                    List.of());
+                    List.of(),
+                    null);
 
     private static final PeerStatus PEER =
             new PeerStatus(
@@ -42,7 +43,8 @@ class JsonTest {
                     List.of(),
                     new PathInfo(PathInfo.Kind.DIRECT, null, null),
                     null,
-                    false);
+                    false,
+                    null);
 
     @Test
     void nodeStatusMatchesTheContract() {
@@ -200,7 +202,8 @@ class JsonTest {
                         List.of(),
                         new PathInfo(PathInfo.Kind.NONE, null, null),
                         null,
-                        false);
+                        false,
+                        null);
         PeerStatus back =
                 Message.readList(PeerStatus.class, Message.json(List.of(unheard))).getFirst();
         assertNull(back.endpoint());

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.net;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A range of addresses in CIDR form. Immutable; host bits are always zero.
@@ -114,5 +116,20 @@ public record IpPrefix(IpAddress address, int length) implements Comparable<IpPr
     /// 64 bits of which the first `count` are set; 0 to 64.
     private static long ones(int count) {
         return count == 0 ? 0 : -1L << (64 - count);
+    }
+
+    /// Splits the prefixes that contain an IPv4 address so that none does.
+    public static List<IpPrefix> without(List<IpPrefix> prefixes, IpAddress address) {
+        List<IpPrefix> rest = new ArrayList<>(prefixes);
+        for (IpPrefix prefix : prefixes) {
+            if (prefix.contains(address)) {
+                rest.remove(prefix);
+                for (int length = prefix.length() + 1; length <= 32; length++) {
+                    int sibling = (int) address.low() ^ (1 << (32 - length));
+                    rest.add(new IpPrefix(IpAddress.v4(sibling), length));
+                }
+            }
+        }
+        return rest;
     }
 }

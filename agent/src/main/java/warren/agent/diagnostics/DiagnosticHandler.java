@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.doctor.JoinPortCheck;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Request;
+import warren.agent.diagnostics.remote.WorkerRequests;
 import warren.agent.diagnostics.why.Explainer;
 import warren.agent.diagnostics.why.observe.EndInspector;
 import warren.agent.diagnostics.why.observe.PortInspector;
@@ -42,10 +43,12 @@ record DiagnosticHandler(
     /// @return null to send no response
     byte @Nullable [] handle(IpAddress from, byte[] json) throws IOException {
         NetworkMap map = client.map().get();
-        if (map.memberAt(from) == null) {
+        Member sender = map.memberAt(from);
+        if (sender == null) {
             return null;
         }
-        return switch (Request.decode(json)) {
+        return switch (new WorkerRequests(map, sender.record()).confine(Request.decode(json))) {
+            case null -> null;
             case Request.Echo _ ->
                     DiagnosticDatagram.padded(
                             new ContainerStatus("", inspector.hostAddress()).json(), json.length);

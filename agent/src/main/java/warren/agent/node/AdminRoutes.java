@@ -18,6 +18,8 @@ final class AdminRoutes {
                         Routes.TOKEN,
                         Routes.CREATE_INVITATION,
                         Routes.CREATE_DIALED_INVITATION,
+                        Routes.CREATE_WORKER_INVITATION,
+                        Routes.MATRIX,
                         Routes.ROTATE_SECRET,
                         Routes.EVICT,
                         Routes.FORCE_EVICT,

@@ -346,7 +346,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             throw Diagnosis.of("this machine is not a node yet")
                     .fix("create a cluster, if this is the first node", "warren init")
                     .fix(
-                            "join a cluster with an invitation from `warren invite` on a member",
+                            "join a cluster with an invitation from `warren invite` on an admin",
                             "warren join -")
                     .refusal();
         }

@@ -35,6 +35,7 @@ import warren.agent.membership.websocket.WebSocketService;
 import warren.agent.naming.access.AccessControl;
 import warren.agent.naming.access.AdmissionGate;
 import warren.agent.naming.access.GrantExchange;
+import warren.agent.naming.access.GrantMessage;
 import warren.agent.naming.names.NamePublisher;
 import warren.agent.naming.names.Names;
 import warren.agent.naming.names.ServiceDirectory;
@@ -138,7 +139,8 @@ final class DataPlane implements Feature {
 
         trusted =
                 new TrustedSubnets(
-                        config.get(Settings.TRUST),
+                        // Other nodes reject the record of a worker that trusts a subnet.
+                        core.saved().own().isWorker() ? List.of() : config.get(Settings.TRUST),
                         core.cluster().network().prefix(),
                         core.settings());
         var containerStep =
@@ -158,7 +160,7 @@ final class DataPlane implements Feature {
         networks = new NetworkStep(core, rules);
         reconciler = newReconciler(containerStep);
         attachments = new Attachments(core, containerStep, reconciler, access, names);
-        core.socket().subscribe(reconciler::receive);
+        core.socket().subscribe(GrantMessage::parse, GrantMessage::input, reconciler::receive);
         gossip.names().onChange(reconciler::namesChanged);
         gossip.networks().onChange(this::networksChanged);
         ruleProgress = new RuleProgress(core, reconciler, rules, grants);

@@ -38,7 +38,11 @@ final class JoinFeature implements Feature {
     private final PendingPeerDialer pendingDialer;
 
     JoinFeature(
-            NodeCore core, RecordPublisher publisher, MemberListener listener, RepeatedJoin rejoin)
+            NodeCore core,
+            RecordPublisher publisher,
+            MemberListener listener,
+            RepeatedJoin rejoin,
+            InvitationDialer.Workers workers)
             throws IOException {
         this.core = core;
         this.publisher = publisher;
@@ -46,7 +50,7 @@ final class JoinFeature implements Feature {
         GossipLoop gossip = core.gossip();
         Supplier<@Nullable Diagnosis> exclusion = core.rejoiner()::exclusion;
         pendingDialer = new PendingPeerDialer(host, gossip, core.rejoiner());
-        var dialer = new InvitationDialer(core, this::dialHolder, rejoin::connectTo);
+        var dialer = new InvitationDialer(core, this::dialHolder, rejoin::connectTo, workers);
         invitations = new Invitations(core, publisher::localSeeds, dialer);
         secretFile = new SecretFileExpiry(host, core.saved(), core.files().directory(), gossip);
         server =

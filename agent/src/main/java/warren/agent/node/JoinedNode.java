@@ -22,6 +22,7 @@ import warren.agent.machine.metrics.Scrape;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.join.JoinDialer;
 import warren.cluster.network.NetworkTable;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeRecord;
 import warren.control.Diagnosis;
 import warren.control.Membership;
@@ -193,6 +194,17 @@ final class JoinedNode implements AutoCloseable {
     ///
     /// @return false if there are peers to tell and none was in contact
     boolean leave(boolean force) throws IOException {
+        List<Member> others = components.gossip.view().listed();
+        if (!force
+                && !core.saved().own().isWorker()
+                && !others.isEmpty()
+                && others.stream().allMatch(it -> it.record().isWorker())) {
+            throw Diagnosis.of("this node is the last admin")
+                    .because("the workers could never add or evict a node, or change a rule")
+                    .fix("first add another admin", "warren invite")
+                    .fix("give up the cluster", "warren leave --force")
+                    .refusal();
+        }
         List<Container> attached = components.dataPlane.attachments.all();
         int exposed = core.map().get().local().exposed().size();
         if (exposed > 0 && !force) {

@@ -89,7 +89,7 @@ record MembershipRoutes(Daemon daemon) {
                             "this cluster was created with another --rotate-after, which cannot be changed")
                     .fix("omit --rotate-after")
                     .fix(
-                            "to make the secret file invalid now, rotate the secret on any member",
+                            "to make the secret file invalid now, rotate the secret on an admin",
                             "warren secret rotate")
                     .refusal();
         }

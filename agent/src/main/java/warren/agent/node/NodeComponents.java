@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ import warren.agent.reconcile.expose.ExposeFeature;
 import warren.agent.reconcile.gateway.DeviceFeature;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.ClusterDescriptor;
+import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -87,6 +89,7 @@ final class NodeComponents {
         ClusterDescriptor cluster = node.cluster();
 
         gossip = new GossipLoop(host, node, files, Gossip.PORT, new Listener());
+        var map = new LiveMap(cluster, gossip::view);
         core =
                 new NodeCore(
                         host,
@@ -98,8 +101,11 @@ final class NodeComponents {
                         host.openFilter(config.runDirectory()),
                         gossip,
                         new Rejoiner(host, node, gossip, this::rejoined),
-                        new LiveMap(cluster, gossip::view),
-                        new AgentSocket(host, NodeAddress.of(cluster.id(), node.identity().id())));
+                        map,
+                        new AgentSocket(
+                                host,
+                                NodeAddress.of(cluster.id(), node.identity().id()),
+                                it -> map.get().recordAt(it)));
         dataPlane = new DataPlane(core, attacher);
         reconciler = dataPlane.reconciler;
 
@@ -125,7 +131,9 @@ final class NodeComponents {
         BooleanSupplier overlap =
                 () -> config.get(Settings.ALLOW_OVERLAP) || files.isOverlapAllowed();
         repeatedJoin = new RepeatedJoin(core, reconciler, new SameSettings(core, overlap));
-        joins = new JoinFeature(core, dataPlane.publisher, new Listener(), repeatedJoin);
+        joins =
+                new JoinFeature(
+                        core, dataPlane.publisher, new Listener(), repeatedJoin, this::reach);
         routes = new RouteHealth(host, cluster, overlap);
         report = new StatusReport(core, dataPlane.paths, secretRotator, reconciler::observePeers);
         var checks = new HostChecks(core, registry, dataPlane.webSockets::entryFailures);
@@ -157,6 +165,7 @@ final class NodeComponents {
                 dataPlane,
                 new KeyFeature(core, dataPlane.keyRotation, reconciler),
                 joins,
+                new WorkerFeature(core, joins.invitations, networkChoice),
                 new NodeEndpoints(core, reconciler),
                 routes,
                 clock,
@@ -182,6 +191,14 @@ final class NodeComponents {
         reconciler.kernelChanged(event);
     }
 
+    /// See [InvitationDialer.Workers].
+    private boolean reach(NodeRecord worker, HostPort at) throws IOException {
+        dataPlane.paths.joinedAt(worker.id(), IpAddress.of(InetAddress.getByName(at.host())));
+        reconciler.passNow();
+        reconciler.awaitTunnel(worker);
+        return dataPlane.paths.contact(worker.id()).isConnected(core.host().instant());
+    }
+
     private void rejoined(JoinDialer.Welcome welcome) throws IOException {
         welcome(welcome);
         reconciler.passNow();
@@ -189,7 +206,7 @@ final class NodeComponents {
 
     /// Applies the result of a join exchange. The caller then runs a pass of the reconciler.
     void welcome(JoinDialer.Welcome welcome) throws IOException {
-        NodeRecord member = welcome.joined().responder();
+        NodeRecord member = welcome.dialed();
         IpAddress address = welcome.responder();
         if (welcome.at() instanceof JoinAddress.WebSocket entryPoint) {
             dataPlane.webSockets.joinedAt(member, entryPoint.url());
@@ -224,7 +241,8 @@ final class NodeComponents {
         /// packets may cost the node its port mapping.
         @Override
         public void installed(NodeId joiner, IpAddress source) throws IOException {
-            if (!isInTunnel(source)) { // inside the tunnel it is a peer already
+            // A node that connects from its own node address is a peer already.
+            if (!source.equals(NodeAddress.of(core.cluster().id(), joiner))) {
                 reconciler.passNow();
             }
         }

@@ -6,8 +6,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.firewall.FailClosedMarks;
@@ -17,6 +20,7 @@ import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.machine.firewall.PacketFilter;
 import warren.agent.machine.firewall.RulesetProblems;
 import warren.agent.machine.firewall.UnusedAddresses;
+import warren.agent.machine.firewall.WorkerRules;
 import warren.agent.machine.kernel.Change;
 import warren.agent.machine.kernel.Forwarding;
 import warren.agent.machine.kernel.HostNetwork;
@@ -31,6 +35,7 @@ import warren.agent.naming.access.Admissions;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.Diagnosis;
@@ -56,6 +61,12 @@ public final class FirewallStep {
 
     private List<AddressPlan.Conflict> conflicts = List.of();
     private List<LocalNetworks.Displaced> displaced = List.of();
+
+    /// The map whose peers the tunnel has; null if none of them is a worker.
+    private @Nullable NetworkMap inTunnel;
+
+    /// [WorkerRules#admins] of the loaded ruleset.
+    private @Nullable List<IpPrefix> loadedAdmins;
 
     public FirewallStep(
             Kernel kernel,
@@ -122,6 +133,7 @@ public final class FirewallStep {
             FailClosedMarks marks)
             throws IOException {
         ClusterDescriptor cluster = map.cluster();
+        var workers = new WorkerRules(admins(map), admissions.openToAdmins());
         filter.applyRuleset(
                 new NftRuleset(
                         tunnel.interfaceName(),
@@ -137,7 +149,44 @@ public final class FirewallStep {
                         forwarders(map),
                         admissions.filters(),
                         unusedAddresses(map),
-                        marks));
+                        marks,
+                        workers));
+        loadedAdmins = workers.admins();
+    }
+
+    /// Notes that the tunnel has exactly the peers of this map, and returns whether that changes
+    /// the
+    /// ruleset.
+    boolean peersUpdated(NetworkMap map) {
+        inTunnel = map.hasWorkers() ? map : null;
+        return !Objects.equals(admins(map), loadedAdmins);
+    }
+
+    /// The ruleset changes before the tunnel does. Until then, the tunnel still accepts a worker
+    /// that
+    /// is gone, and a worker's addresses that an admin has just won.
+    @SuppressWarnings("ReferenceEquality") // a view is replaced when it changes
+    private @Nullable List<IpPrefix> admins(NetworkMap map) {
+        NetworkMap routed = inTunnel;
+        if (!map.hasWorkers() && routed == null) {
+            return null;
+        }
+        List<IpPrefix> admins = new ArrayList<>();
+        for (Member peer : map.tunnelPeers()) {
+            if (!peer.record().isWorker()) {
+                admins.addAll(map.allowedIps(peer.record()));
+            }
+        }
+        if (routed != null && routed.view() != map.view()) {
+            List<IpPrefix> ofWorkers =
+                    routed.tunnelPeers().stream()
+                            .filter(it -> it.record().isWorker())
+                            .flatMap(it -> routed.overlayPrefixes(it.record()).stream())
+                            .toList();
+            Set<IpPrefix> known = Set.copyOf(Objects.requireNonNullElse(loadedAdmins, List.of()));
+            admins.removeIf(it -> !known.contains(it) && ofWorkers.stream().anyMatch(it::overlaps));
+        }
+        return admins;
     }
 
     private static List<NftRuleset.Forwarder> forwarders(NetworkMap map) {

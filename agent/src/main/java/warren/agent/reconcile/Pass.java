@@ -151,6 +151,9 @@ public final class Pass {
         announce();
         if (scope != Scope.CONTAINERS) {
             peers.update(planned, underlay());
+            if (firewall.peersUpdated(planned)) {
+                firewall.load(planned, admissions, vxlan.near(), failClosed.marks());
+            }
             announce(); // with the relays and the NAT that path discovery has found
         }
 

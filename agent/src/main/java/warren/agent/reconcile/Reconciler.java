@@ -126,16 +126,13 @@ public final class Reconciler implements ReconcileLoop {
         }
     }
 
-    /// Takes a datagram from another agent. Called from any thread.
-    public void receive(IpAddress from, byte[] datagram) {
-        GrantMessage message = GrantMessage.parse(datagram);
-        if (message != null) {
-            loop.offer(
-                    () -> {
-                        grantsChanged |= grants.receive(from, message);
-                        loop.dueBy(host.nanoTime());
-                    });
-        }
+    /// Takes a message from another agent. Called from any thread.
+    public void receive(IpAddress from, GrantMessage message) {
+        loop.offer(
+                () -> {
+                    grantsChanged |= grants.receive(from, message);
+                    loop.dueBy(host.nanoTime());
+                });
     }
 
     /// Looks for new clients of this node's access rules, and for claims to its names. Called from

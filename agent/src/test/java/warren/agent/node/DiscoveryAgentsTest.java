@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -320,9 +319,9 @@ class DiscoveryAgentsTest {
         List<DescriptionMessage> pieces = new ArrayList<>();
         asking.socket()
                 .subscribe(
-                        (_, bytes) ->
-                                Stream.ofNullable(DescriptionMessage.parse(bytes))
-                                        .forEach(pieces::add));
+                        DescriptionMessage::parse,
+                        DescriptionMessage::input,
+                        (_, it) -> pieces.add(it));
         byte[] request =
                 new DescriptionMessage.Request(description.shortId(), description.hash(), 0)
                         .encode();

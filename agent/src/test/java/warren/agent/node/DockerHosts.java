@@ -2,11 +2,17 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.RuntimeBackup;
 
 /// A cluster of [DockerHost]s, called `a`, `b` and so on.
 final class DockerHosts implements AutoCloseable {
@@ -44,6 +50,26 @@ final class DockerHosts implements AutoCloseable {
             }
             agents.pass(STEP);
         }
+    }
+
+    /// Restarts the agents with their files as version 0.3.0 writes them.
+    void upgrade(DockerHost... upgraded) throws IOException {
+        for (DockerHost host : all) {
+            host.agent.daemon().close();
+            Files.deleteIfExists(host.agent.file(NodeFiles.NAMES));
+        }
+        for (DockerHost host : upgraded) {
+            Path file = host.agent.file(NodeFiles.CONTAINERS);
+            JsonNode containers = JsonMapper.shared().readTree(Files.readAllBytes(file));
+            containers.forEach(it -> ((ObjectNode) it).remove("data"));
+            Files.writeString(file, containers.toString());
+            Files.delete(host.agent.file(NodeFiles.NAME_CLAIMS));
+            RuntimeBackup.delete(host.agent.runDirectory());
+        }
+        for (DockerHost host : all) {
+            host.restartAgent(agents);
+        }
+        pass(20);
     }
 
     void cutOff(DockerHost... side) {

@@ -12,6 +12,7 @@ import warren.agent.naming.discovery.EncodedDescription;
 import warren.agent.naming.discovery.OwnDescriptions;
 import warren.agent.naming.discovery.ShareLabel;
 import warren.cluster.node.ExtremeValues;
+import warren.cluster.policy.WorkerPolicy;
 import warren.net.IpAddress;
 
 /// A malicious member's requests for the description of a shared container, and pieces of its own.
@@ -42,7 +43,7 @@ final class ExtremeDescriptions {
         description = Objects.requireNonNull(EncodedDescription.of(content.encode()));
         own.set(List.of(description));
         kinds.expect(DescriptionMessage.class);
-        socket.subscribe(this::receive);
+        socket.subscribe(it -> it, _ -> WorkerPolicy.Input.RESPONSE, this::receive);
     }
 
     /// @param victim has the same [#description]

@@ -18,6 +18,7 @@ import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.DiagnosticDatagram;
 import warren.cluster.node.ExtremeValues;
+import warren.cluster.policy.WorkerPolicy;
 import warren.control.AccessRequest;
 import warren.control.CancelledInvitation;
 import warren.control.CheckResponse;
@@ -79,7 +80,7 @@ final class ExtremeDiagnostics {
             texts.addAll(List.of(agent.name(), agent.container().toString(), ids.getLast()));
         }
         kinds.expect(Ask.class);
-        socket.subscribe(this::receive);
+        socket.subscribe(it -> it, _ -> WorkerPolicy.Input.RESPONSE, this::receive);
     }
 
     /// Sends one request that the victim must answer, and one with arbitrary arguments.

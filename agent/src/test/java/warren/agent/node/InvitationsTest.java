@@ -91,7 +91,8 @@ final class InvitationsTest {
                                 "used",
                                 invitation.expires(),
                                 2,
-                                List.of(one, two))),
+                                List.of(one, two),
+                                false)),
                 api().call(Routes.INVITATIONS));
         assertFalse(Files.exists(directory.resolve("first/pending-join")));
         assertFalse(Files.exists(directory.resolve("third/pending-join")));

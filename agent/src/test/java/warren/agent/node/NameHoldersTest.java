@@ -22,12 +22,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
-import warren.agent.base.store.RuntimeBackup;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.DataSet;
 import warren.agent.machine.dns.DnsQuery;
@@ -610,7 +606,7 @@ class NameHoldersTest {
         IpAddress first = a.up("shop-db-1", true);
         IpAddress second = b.up("shop-db-1", true);
         hosts.pass(3);
-        upgrade(a, b);
+        hosts.upgrade(a, b);
         assertLeadsTo("db", first, second);
         assertTrue(
                 a.problems(ProblemCode.NAME_SHARED)
@@ -636,7 +632,7 @@ class NameHoldersTest {
         IpAddress production = a.up("shop-db-1", true);
         b.up("staging-db-1", true);
         hosts.pass(3);
-        upgrade(a, b);
+        hosts.upgrade(a, b);
         assertLeadsTo("db");
         assertEquals(1, a.problems(ProblemCode.NAME_SHARED).size());
 
@@ -730,26 +726,6 @@ class NameHoldersTest {
         IpAddress next = b.runWithData("db");
         hosts.pass(3);
         assertLeadsTo("db", next);
-    }
-
-    /// Restarts the agents with their files as version 0.3.0 writes them.
-    private void upgrade(DockerHost... upgraded) throws IOException {
-        for (DockerHost host : hosts.all) {
-            host.agent.daemon().close();
-            Files.deleteIfExists(host.agent.file(NodeFiles.NAMES));
-        }
-        for (DockerHost host : upgraded) {
-            Path file = host.agent.file(NodeFiles.CONTAINERS);
-            JsonNode containers = JsonMapper.shared().readTree(Files.readAllBytes(file));
-            containers.forEach(it -> ((ObjectNode) it).remove("data"));
-            Files.writeString(file, containers.toString());
-            Files.delete(host.agent.file(NodeFiles.NAME_CLAIMS));
-            RuntimeBackup.delete(host.agent.runDirectory());
-        }
-        for (DockerHost host : hosts.all) {
-            host.restartAgent(hosts.agents);
-        }
-        hosts.pass(20);
     }
 
     @Test

@@ -115,7 +115,8 @@ final class RecordLimitsTest {
                         "expiry",
                         "connection-tests",
                         "name-claims",
-                        "network-rules"),
+                        "network-rules",
+                        "workers"),
                 peer.capabilities());
         assertEquals(List.of(new VersionCount(peer.version(), 1)), a.status().peerVersions());
 

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -22,8 +24,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.base.store.NodeFiles;
+import warren.agent.machine.container.Availability;
+import warren.agent.machine.container.ComposeProject;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.container.DataSet;
+import warren.agent.machine.container.Readiness;
+import warren.agent.machine.container.Share;
+import warren.agent.machine.tunnel.KeyOwners;
+import warren.agent.naming.discovery.Descriptions;
+import warren.agent.naming.discovery.EncodedDescription;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
+import warren.cluster.node.Member;
+import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.WorkerLimits;
@@ -38,6 +52,7 @@ import warren.control.NodeRequest;
 import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.net.IpAddress;
+import warren.net.IpPrefix;
 
 /// Agents that join as workers, on in-memory machines with real state files.
 @ExtendWith(FastCurves.class)
@@ -61,7 +76,7 @@ final class WorkerAgentsTest {
         return admin.components()
                 .joins
                 .invitations
-                .createForWorker(new InviteRequest(null, null), limits);
+                .createForWorker(new InviteRequest(null, null), null, limits);
     }
 
     private Agent join(String name, NewInvitation invitation) throws IOException {
@@ -96,11 +111,11 @@ final class WorkerAgentsTest {
     @Test
     void aWorkerOutsideTheDefaultNetworkAttachesOnlyToItsOwn() throws IOException {
         admin.daemon()
-                .call(Routes.CREATE_NETWORK, new NetworkRequest("ci", "10.100.192.0/24", false));
-        var limits = new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(1), Set.of(), false, false);
+                .call(Routes.CREATE_NETWORK, new NetworkRequest("ci", "10.100.193.0/24", false));
+        var limits = new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(2), Set.of(), false, null);
         Agent runner = join("runner", invite(limits));
         runner.restart();
-        IpAddress job = IpAddress.parse("10.100.192.9");
+        IpAddress job = IpAddress.parse("10.100.193.9");
         MemoryContainer.start(runner, "job", job, null);
         agents.pass(Duration.ofSeconds(5));
 
@@ -175,5 +190,113 @@ final class WorkerAgentsTest {
 
         String status = admin.status().jsonText();
         assertTrue(status.contains("it belongs to a worker"), status);
+    }
+
+    /// Attaches a container that shares a label, as if Docker had reported it.
+    @CanIgnoreReturnValue
+    static Share share(Agent node) throws IOException {
+        node.attach();
+        EncodedDescription description =
+                Descriptions.of(node.name().hashCode(), node.name(), Map.of("traefik.rule", "x"));
+        node.components().discovery.own().set(List.of(description));
+        var availability =
+                new Availability(
+                        true,
+                        Readiness.READY,
+                        List.of(description.toShare(Readiness.READY)),
+                        false);
+        node.components()
+                .dataPlane
+                .attachments
+                .setNames(
+                        Map.of(
+                                node.name(),
+                                new ContainerNames(
+                                        "web",
+                                        List.of(),
+                                        "warren",
+                                        availability,
+                                        Map.of(),
+                                        Set.of(),
+                                        ComposeProject.NONE,
+                                        DataSet.NONE,
+                                        "")));
+        return availability.shares().getFirst();
+    }
+
+    @Test
+    void aCredentialForTheOtherRoleIsRefused() throws IOException {
+        Workers.assertRefused(
+                "this node is an admin", () -> Workers.join(admin, invite().invitation()));
+        Workers.assertRefused(
+                "warren secret rotate",
+                () -> Workers.join(worker, admin.daemon().call(Routes.TOKEN).token()));
+        String forAdmin =
+                admin.daemon()
+                        .call(Routes.CREATE_INVITATION, new InviteRequest(null, null))
+                        .invitation();
+        Workers.assertRefused("warren invite revoke", () -> Workers.join(worker, forAdmin));
+        assertTrue(Workers.join(worker, invite().invitation()).alreadyMember());
+    }
+
+    @Test
+    void aWorkerIgnoresItsTrustSetting() throws IOException {
+        worker.configure("trust = 192.168.0.0/16\n");
+        agents.attachAll();
+        agents.settle();
+    }
+
+    @Test
+    void aNewNetworkNeverGetsASubnetThatAWorkerMayUse() throws IOException {
+        Workers.assertRefused(
+                "is used by a worker",
+                () ->
+                        admin.daemon()
+                                .call(
+                                        Routes.CREATE_NETWORK,
+                                        new NetworkRequest("vault", "10.100.192.0/24", false)));
+    }
+
+    @Test
+    void anAdminsAddressInsideAWorkersBlockIsNeverAllowedForTheWorker() throws IOException {
+        Agent office = agents.join("office", admin);
+        worker.attach();
+        agents.pass(Duration.ofSeconds(10));
+        IpAddress address = IpAddress.v4((int) worker.container().low() + 5);
+        MemoryContainer.start(office, "db", address, null);
+        agents.pass(Duration.ofSeconds(10));
+
+        var map = admin.components().core.map().get();
+        List<IpPrefix> allowed = map.allowedIps(worker.components().gossip.view().own());
+        assertTrue(
+                map.blocks(worker.components().gossip.view().own()).stream()
+                        .anyMatch(it -> it.contains(address)));
+        assertTrue(allowed.stream().anyMatch(it -> it.contains(worker.container())));
+        for (IpAddress each :
+                List.of(address, NodeAddress.container(map.cluster().id(), address))) {
+            assertFalse(allowed.stream().anyMatch(it -> it.contains(each)));
+        }
+    }
+
+    @Test
+    void aWorkerThatAnnouncesAnAdminsKeyNeverGetsATurn() throws IOException {
+        NodeRecord honest = admin.saved().own();
+        NodeRecord own = worker.saved().own();
+        NodeRecord copy =
+                NodeRecord.sign(
+                        own.content().withWireguardKey(honest.content().wireguardKey()),
+                        worker.saved().identity(),
+                        admin.saved().cluster().id());
+        Member ofAdmin = worker.components().gossip.view().members().getFirst();
+        Member ofWorker = new Member(copy, worker.nodeAddress(), ofAdmin.state(), 0);
+        var owners = new KeyOwners(admin.components().core.files());
+        for (int turn = 0; turn < 3; turn++) {
+            assertEquals(
+                    List.of(ofAdmin),
+                    owners.owning(
+                            List.of(ofWorker, ofAdmin),
+                            own.content().wireguardKey(),
+                            turn * KeyOwners.TURN_NANOS));
+        }
     }
 }

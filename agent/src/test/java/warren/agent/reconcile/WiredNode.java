@@ -411,12 +411,13 @@ final class WiredNode implements AutoCloseable {
                                         permits)));
         List<IpAddress> local = CONTAINERS.stream().map(IpAddress::parse).toList();
         return rules.isEmpty()
-                ? new Admissions(AccessFilters.NONE, Map.of(), Set.of(), Map.of())
+                ? new Admissions(AccessFilters.NONE, Map.of(), Set.of(), Map.of(), List.of())
                 : new Admissions(
                         new AccessFilters(targets, local, List.of(), List.of(), List.of()),
                         Map.of(),
                         Set.of(),
-                        Map.of());
+                        Map.of(),
+                        List.of());
     }
 
     /// An entry of an access rule, with addresses in place of its name.

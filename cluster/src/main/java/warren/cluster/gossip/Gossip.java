@@ -275,7 +275,8 @@ public final class Gossip {
     public boolean isMember(NodeRecord record) {
         MemberEntry entry = roster.get(record.id());
         if (entry != null) {
-            return entry.state != MemberState.LEFT && WorkerPolicy.accepts(record, entry.record);
+            return entry.state != MemberState.LEFT
+                    && WorkerPolicy.acceptsRecord(record, entry.record);
         }
         // Expiry does not revoke access. An eviction does, because it replaces the member list: the
         // evicted node may have made up identities that have expired since.

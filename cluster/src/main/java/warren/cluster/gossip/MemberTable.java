@@ -388,7 +388,7 @@ final class MemberTable {
                         || (entry.record.identity().equals(record.identity())
                                 && record.replaces(entry.record));
         return isNew
-                && WorkerPolicy.accepts(record, entry == null ? null : entry.record)
+                && WorkerPolicy.acceptsRecord(record, entry == null ? null : entry.record)
                 && verifier.isGenuine(record);
     }
 

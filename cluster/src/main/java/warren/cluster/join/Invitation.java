@@ -32,6 +32,23 @@ public final class Invitation {
     /// The prefix of an invitation whose issuer dials the holder. It has no URL.
     private static final String DIALED_PREFIX = "warren4.";
 
+    /// The prefix of all invitations in a cluster with workers. A byte of flags follows the key.
+    private static final String WORKERS_PREFIX = "warren5.";
+
+    private static final int HAS_ENTRY_POINT = 1;
+    private static final int IS_DIALED = 2;
+    private static final int IS_FOR_WORKER = 4;
+
+    /// The issuer decides the role. The text repeats it, so that a member can notice a mistake.
+    public enum Kind {
+        /// For an admin, in a cluster without workers.
+        PLAIN,
+        /// For an admin, in a cluster with workers. Releases without workers reject it, like
+        /// [#WORKER].
+        ADMIN,
+        WORKER
+    }
+
     private static final int KEY_LENGTH = 32;
     private static final int CHECKSUM_LENGTH = 4;
 
@@ -42,6 +59,7 @@ public final class Invitation {
     private final List<HostPort> seeds;
     private final @Nullable WebSocketUrl entryPoint;
     private final boolean dialed;
+    private final Kind kind;
 
     Invitation(
             ClusterId cluster,
@@ -50,7 +68,8 @@ public final class Invitation {
             byte[] key,
             List<HostPort> seeds,
             @Nullable WebSocketUrl entryPoint,
-            boolean dialed) {
+            boolean dialed,
+            Kind kind) {
         if (seeds.isEmpty() || seeds.size() > JoinToken.MAX_SEEDS) {
             throw new IllegalArgumentException("an invitation has 1 to 16 addresses");
         }
@@ -61,23 +80,38 @@ public final class Invitation {
         this.seeds = List.copyOf(seeds);
         this.entryPoint = entryPoint;
         this.dialed = dialed;
+        this.kind = kind;
     }
 
     /// @param id random, and never used again
     /// @param seeds the issuer's join addresses
     public static Invitation issue(
             ClusterId cluster, Identity issuer, InvitationId id, List<HostPort> seeds) {
-        return new Invitation(cluster, issuer.key(), id, deriveKey(issuer, id), seeds, null, false);
+        return new Invitation(
+                cluster, issuer.key(), id, deriveKey(issuer, id), seeds, null, false, Kind.PLAIN);
     }
 
     /// @param url the issuer's WebSocket URL; null if the issuer is not an entry point
     public Invitation withEntryPoint(@Nullable WebSocketUrl url) {
-        return new Invitation(cluster, issuer, id, key, seeds, url, false);
+        return new Invitation(cluster, issuer, id, key, seeds, url, false, kind);
     }
 
     /// The same invitation for a holder that waits until the issuer connects to it.
     public Invitation asDialed() {
-        return new Invitation(cluster, issuer, id, key, seeds, null, true);
+        return new Invitation(cluster, issuer, id, key, seeds, null, true, kind);
+    }
+
+    public Invitation as(Kind next) {
+        return new Invitation(cluster, issuer, id, key, seeds, entryPoint, dialed, next);
+    }
+
+    public boolean isForWorker() {
+        return kind == Kind.WORKER;
+    }
+
+    /// The bytes with which each connection begins, so that a worker forwards it to the issuer.
+    public byte[] preface() {
+        return kind != Kind.PLAIN ? ForwardedJoin.preface(issuer.id()) : new byte[0];
     }
 
     public boolean isDialed() {
@@ -104,7 +138,7 @@ public final class Invitation {
     /// Whether the text starts like an invitation rather than a join token. The rest of the text
     /// may be damaged.
     public static boolean hasPrefix(String text) {
-        return Stream.of(PREFIX, ENTRY_POINT_PREFIX, DIALED_PREFIX)
+        return Stream.of(PREFIX, ENTRY_POINT_PREFIX, DIALED_PREFIX, WORKERS_PREFIX)
                 .anyMatch(text.strip()::startsWith);
     }
 
@@ -119,15 +153,28 @@ public final class Invitation {
             byte[] issuer = in.take(IdentityKey.LENGTH);
             InvitationId id = new InvitationId(in.u64());
             byte[] key = in.take(KEY_LENGTH);
-            WebSocketUrl url = text.strip().startsWith(ENTRY_POINT_PREFIX) ? url(in) : null;
+            boolean withWorkers = text.strip().startsWith(WORKERS_PREFIX);
+            int flags = withWorkers ? in.u8() : 0;
+            boolean hasUrl =
+                    (flags & HAS_ENTRY_POINT) != 0 || text.strip().startsWith(ENTRY_POINT_PREFIX);
+            WebSocketUrl url = hasUrl ? url(in) : null;
             List<HostPort> seeds = HostPortCodec.read(in, JoinToken.MAX_SEEDS);
             if (in.failed()
                     || !MessageDigest.isEqual(whole.take(CHECKSUM_LENGTH), checksum(body))) {
                 throw damaged();
             }
-            boolean dialed = text.strip().startsWith(DIALED_PREFIX);
+            boolean dialed = (flags & IS_DIALED) != 0 || text.strip().startsWith(DIALED_PREFIX);
             return new Invitation(
-                    ClusterId.of(cluster), new IdentityKey(issuer), id, key, seeds, url, dialed);
+                    ClusterId.of(cluster),
+                    new IdentityKey(issuer),
+                    id,
+                    key,
+                    seeds,
+                    url,
+                    dialed,
+                    !withWorkers
+                            ? Kind.PLAIN
+                            : (flags & IS_FOR_WORKER) != 0 ? Kind.WORKER : Kind.ADMIN);
         } finally {
             Arrays.fill(bytes, (byte) 0);
             Arrays.fill(body, (byte) 0);
@@ -146,11 +193,20 @@ public final class Invitation {
     public String encode() {
         WireWriter out = new WireWriter();
         out.put(cluster.toBytes()).put(issuer.toBytes()).put(id.toBytes()).put(key);
+        if (kind != Kind.PLAIN) {
+            out.u8(
+                    (entryPoint == null ? 0 : HAS_ENTRY_POINT)
+                            | (dialed ? IS_DIALED : 0)
+                            | (isForWorker() ? IS_FOR_WORKER : 0));
+        }
         if (entryPoint != null) {
             byte[] url = entryPoint.toString().getBytes(US_ASCII);
             out.u8(url.length).put(url);
         }
         HostPortCodec.write(out, seeds);
+        if (kind != Kind.PLAIN) {
+            return encode(WORKERS_PREFIX, out.toBytes());
+        }
         String prefix = entryPoint == null ? PREFIX : ENTRY_POINT_PREFIX;
         return encode(dialed ? DIALED_PREFIX : prefix, out.toBytes());
     }

@@ -12,6 +12,7 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordJudge;
@@ -67,6 +68,7 @@ public final class JoinInitiator implements AutoCloseable {
     private JoinMessage.@Nullable Welcome welcome;
     private @Nullable NodeRecord newerRecord;
     private @Nullable SecretLifetime lifetime;
+    private @Nullable NodeId forwarder;
 
     /// @param host the responder as the user named it, for messages
     /// @param secret not destroyed here
@@ -107,6 +109,12 @@ public final class JoinInitiator implements AutoCloseable {
     /// member did not say.
     public @Nullable SecretLifetime secretLifetime() {
         return lifetime;
+    }
+
+    /// After [JoinAction.Joined]: the worker that has forwarded the exchange; null if there is
+    /// none.
+    public @Nullable NodeId forwarder() {
+        return forwarder;
     }
 
     /// The first bytes to write. Call it once.
@@ -204,6 +212,7 @@ public final class JoinInitiator implements AutoCloseable {
             return JoinMessage.parse(message);
         }
         lifetime = fields.lifetime();
+        forwarder = fields.forwarder();
         return fields.welcome();
     }
 

@@ -26,6 +26,7 @@ final class JoinLayout {
     static final int FRAME_EPOCH = 6;
     static final int FRAME_LOOKUP = 7;
     static final int FRAME_GREETING = 8;
+    static final int FRAME_FORWARD = 9;
 
     static final int MESSAGE_PRESENT = 1;
     static final int MESSAGE_WELCOME = 2;
@@ -51,6 +52,9 @@ final class JoinLayout {
 
     /// In WELCOME for a worker, instead of [#FIELD_EPOCHS].
     static final int FIELD_WORKER_EPOCHS = 9;
+
+    /// In WELCOME: the ID of the worker that has forwarded the exchange.
+    static final int FIELD_FORWARDER = 10;
 
     /// Frame type, version, then an ephemeral key and the tag of an empty payload.
     static final int HANDSHAKE_LENGTH = 2 + 32 + 16;

@@ -92,6 +92,16 @@ public final class JoinLimiter {
                 List.of(new Source(prefix, true), new Source(prefix, false)));
     }
 
+    /// Returns the token that a forwarded exchange has cost a worker. The admin has its own limits.
+    public void forwarded(IpAddress address) {
+        synchronized (lock) {
+            TokenBucket bucket = sources.get(new Source(PendingConnections.source(address), false));
+            if (bucket != null) {
+                bucket.giveBack();
+            }
+        }
+    }
+
     private void refund(Refund refund, List<Source> charged) {
         synchronized (lock) {
             if (!refunds.add(refund)) {

@@ -14,6 +14,7 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.WireReader;
@@ -250,6 +251,7 @@ public sealed interface JoinMessage {
         private boolean flat;
         private @Nullable NodeRecord newerRecord;
         private @Nullable SecretLifetime lifetime;
+        private @Nullable NodeId forwarder;
         private boolean failed;
 
         private Fields() {}
@@ -283,16 +285,18 @@ public sealed interface JoinMessage {
             return newerRecord;
         }
 
-        /// Appends [JoinLayout#FIELD_LIFETIME] to a WELCOME message, and wipes the original.
-        static byte[] withLifetime(byte[] welcome, SecretLifetime lifetime) {
-            WireWriter out =
-                    new WireWriter()
-                            .put(welcome)
-                            .field(JoinLayout.FIELD_LIFETIME, lifetime.toBytes());
+        /// Appends a field to a WELCOME message, and wipes the original.
+        static byte[] with(byte[] welcome, int tag, byte[] value) {
+            WireWriter out = new WireWriter().put(welcome).field(tag, value);
             byte[] message = out.toBytes();
             out.wipe();
             Arrays.fill(welcome, (byte) 0);
             return message;
+        }
+
+        /// Null if the message has no [JoinLayout#FIELD_FORWARDER].
+        @Nullable NodeId forwarder() {
+            return forwarder;
         }
 
         /// Null if the message is of another type.
@@ -339,6 +343,7 @@ public sealed interface JoinMessage {
                 case JoinLayout.FIELD_CLUSTER -> cluster = descriptor(in);
                 case JoinLayout.FIELD_EPOCHS -> readEpochs(in, Epoch::read);
                 case JoinLayout.FIELD_WORKER_EPOCHS -> readEpochs(in, Epoch::readForWorker);
+                case JoinLayout.FIELD_FORWARDER -> forwarder = in.id();
                 case JoinLayout.FIELD_FLAT -> flat = true;
                 case JoinLayout.FIELD_CLUSTER_NAME ->
                         clusterName = new String(in.take(Math.min(255, in.remaining())), UTF_8);

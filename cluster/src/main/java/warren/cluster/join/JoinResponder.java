@@ -16,6 +16,7 @@ import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordJudge;
@@ -27,6 +28,7 @@ import warren.cluster.secret.Epoch;
 import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Eviction;
 import warren.cluster.secret.WorkerSecret;
+import warren.net.IpAddress;
 
 /// The member's side of the join exchange, `docs/internals/protocols.md`. One object per accepted
 /// connection. Not thread-safe: only the stream's owner may call it. The owner closes connections
@@ -104,6 +106,8 @@ public final class JoinResponder implements AutoCloseable {
     private final JoinChannel channel = new JoinChannel();
     private State state = State.HELLO;
     private byte[] handshakeHash = {};
+    private @Nullable NodeId source;
+    private boolean hasSkippedPreface;
     private Gate gate = _ -> true;
     private @Nullable InvitationIssuer issuer;
     private EpochExchange.@Nullable Peers peers;
@@ -144,6 +148,12 @@ public final class JoinResponder implements AutoCloseable {
     /// Limits how many exchanges continue. Call it before the first bytes.
     public void limit(Gate by) {
         gate = by;
+    }
+
+    /// Tells the joining node which worker has forwarded the exchange, if the connection has come
+    /// through the tunnel from another node. Call it before the first bytes.
+    public void connectedFrom(IpAddress address) {
+        source = NodeAddress.nodes(cluster).contains(address) ? NodeId.of(address) : null;
     }
 
     /// Also accepts invitations. Call it before the first bytes.
@@ -205,7 +215,12 @@ public final class JoinResponder implements AutoCloseable {
         byte[] welcome = JoinMessage.welcome(own(known), proof, membership.descriptor(), given);
         SecretLifetime lifetime = membership.secretLifetime();
         if (lifetime != null) {
-            welcome = JoinMessage.Fields.withLifetime(welcome, lifetime);
+            welcome =
+                    JoinMessage.Fields.with(welcome, JoinLayout.FIELD_LIFETIME, lifetime.toBytes());
+        }
+        if (source != null && !source.equals(joiner.id())) {
+            welcome =
+                    JoinMessage.Fields.with(welcome, JoinLayout.FIELD_FORWARDER, source.toBytes());
         }
         return new JoinResponse(channel, welcome, membership.evictions(), known);
     }
@@ -236,6 +251,10 @@ public final class JoinResponder implements AutoCloseable {
         if (redemption != null) {
             steps.addAll(redemption.onProof(frame));
             close();
+            return;
+        }
+        if (state == State.HELLO && !hasSkippedPreface && ForwardedJoin.isPreface(frame)) {
+            hasSkippedPreface = true;
             return;
         }
         if (state == State.HELLO && frame[0] == JoinLayout.FRAME_REDEEM && issuer != null) {
@@ -420,7 +439,7 @@ public final class JoinResponder implements AutoCloseable {
             deny(Denial.FULL, 0, steps);
         } else if (held != null && !held.record().identity().equals(record.identity())) {
             deny(Denial.ADDRESS_TAKEN, 0, steps);
-        } else if (!WorkerPolicy.accepts(record, held == null ? null : held.record())) {
+        } else if (!WorkerPolicy.acceptsRecord(record, held == null ? null : held.record())) {
             deny(Denial.BAD_PROOF, 0, steps);
         } else if (held != null && held.record().replaces(record)) {
             deny(Denial.SEQUENCE, held.record().sequence(), steps);

@@ -29,7 +29,10 @@ public enum Capability {
     NAME_CLAIMS(6),
 
     /// Enforces the access rules of networks, and marks its devices among its names.
-    NETWORK_RULES(7);
+    NETWORK_RULES(7),
+
+    /// Enforces the limits of workers.
+    WORKERS(8);
 
     private final int bit;
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -191,14 +191,16 @@ public final class NodeRecord implements ParsedRecord {
         return content;
     }
 
+    /// A worker cannot pose as an older release, for which other nodes would make exceptions.
     public boolean supports(Capability capability) {
-        return capabilities.contains(capability);
+        return capabilities.contains(capability)
+                || (isWorker() && capability.compareTo(Capability.WORKERS) <= 0);
     }
 
     /// Whether the node's release is too old to share a cluster with this one. A nearly full record
     /// never counts, because its node may have left out its capabilities.
     public boolean isTooOld() {
-        return capabilities.isEmpty()
+        return (capabilities.isEmpty() && !isWorker())
                 ? bytes.length + RecordBudget.RESERVED_LENGTH <= MAX_LENGTH
                 : !supports(Capability.CONNECTION_TESTS);
     }

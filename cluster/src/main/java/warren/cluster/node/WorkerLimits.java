@@ -16,27 +16,27 @@ import warren.net.IpPrefix;
 /// Immutable.
 ///
 /// ```
-/// flags (1) | overlay network (4 + 1) | length (1) | a bit for each network | names, with commas
+/// flags (1) | overlay network (4 + 1) | length (1) | a bit for each network |
+/// length (1) | the end of its devices' names | names, with commas
 /// ```
 ///
 /// @param overlay the cluster's, so that a record can be checked without further knowledge
 /// @param networks [ContainerNetwork#number]s
 /// @param names the container names that other nodes accept from the worker
 /// @param shares whether the worker may publish labels for discovery
-/// @param devices whether the worker may be a gateway for devices
+/// @param devices what the names of its devices end with, after a dot; null if it may have none
 public record WorkerLimits(
         OverlayNetwork overlay,
         Set<Integer> networks,
         Set<String> names,
         boolean shares,
-        boolean devices) {
+        @Nullable String devices) {
     /// The most bytes of all names, with a comma between two names.
     public static final int MAX_NAMES_LENGTH = 128;
 
     private static final int MAX_NETWORK = 64;
     private static final int FLAT = 1;
     private static final int SHARES = 2;
-    private static final int DEVICES = 4;
 
     public WorkerLimits {
         networks = Set.copyOf(networks);
@@ -45,7 +45,8 @@ public record WorkerLimits(
         if (networks.stream().anyMatch(it -> it < 0 || it > last)) {
             throw new IllegalArgumentException("the cluster has no such network");
         }
-        if (!names.stream().allMatch(NamedAddress::isName)) {
+        if (!names.stream().allMatch(NamedAddress::isName)
+                || (devices != null && !NamedAddress.isName(devices))) {
             throw new IllegalArgumentException("a worker's names must be DNS names in lower case");
         }
         if (String.join(",", names).length() > MAX_NAMES_LENGTH) {
@@ -60,16 +61,29 @@ public record WorkerLimits(
                 && networks.contains(overlay.around(claim.prefix().address()).number());
     }
 
+    /// Whether a name is listed, or is that of one of the worker's devices.
+    public boolean allows(String name) {
+        return names.contains(name) || isDevice(name);
+    }
+
+    public boolean isDevice(String name) {
+        int dot = name.indexOf('.');
+        return dot > 0 && name.substring(dot + 1).equals(devices);
+    }
+
     /// Equal limits have equal bytes.
     public byte[] toBytes() {
         BitSet bits = new BitSet();
         networks.forEach(bits::set);
         byte[] mask = bits.toByteArray();
+        byte[] gateway = devices == null ? new byte[0] : devices.getBytes(US_ASCII);
         return new WireWriter()
-                .u8((overlay.flat() ? FLAT : 0) | (shares ? SHARES : 0) | (devices ? DEVICES : 0))
+                .u8((overlay.flat() ? FLAT : 0) | (shares ? SHARES : 0))
                 .put(overlay.prefix())
                 .u8(mask.length)
                 .put(mask)
+                .u8(gateway.length)
+                .put(gateway)
                 .put(names.stream().sorted().collect(Collectors.joining(",")).getBytes(US_ASCII))
                 .toBytes();
     }
@@ -82,6 +96,7 @@ public record WorkerLimits(
         byte[] address = in.take(4);
         int length = in.u8();
         BitSet mask = BitSet.valueOf(in.take(in.u8()));
+        String gateway = new String(in.take(in.u8()), US_ASCII);
         String names = new String(in.take(in.remaining()), US_ASCII);
         if (in.failed()) {
             return null;
@@ -95,7 +110,7 @@ public record WorkerLimits(
                             mask.stream().boxed().collect(Collectors.toSet()),
                             names.isEmpty() ? Set.of() : Set.copyOf(List.of(names.split(",", -1))),
                             (flags & SHARES) != 0,
-                            (flags & DEVICES) != 0);
+                            gateway.isEmpty() ? null : gateway);
             return Arrays.equals(limits.toBytes(), bytes) ? limits : null;
         } catch (IllegalArgumentException _) {
             return null;

@@ -5,11 +5,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.WorkerSecret;
+import warren.net.IpAddress;
 
 /// Every decision about a worker's input. An admin may send anything. Each protocol maps its
 /// messages to an [Input], and no switch has a default, so a new kind of message does not compile
@@ -26,7 +28,16 @@ public final class WorkerPolicy {
         NAME_PAGE,
         /// Hashes that would prove this node's networks or names to be up to date.
         DIGEST,
-        NETWORK_ENTRIES
+        NETWORK_ENTRIES,
+        /// A request that this node opens a connection.
+        CONNECTION_TEST,
+        /// A question about this node's containers, invitations or paths to third nodes.
+        INVENTORY,
+        /// A request for grants, a description or a test, whose receiver picks what to answer with
+        /// [#mayUse] and [#mayAskAbout].
+        REQUEST,
+        /// A response to this node's request, which counts only for the sender's own addresses.
+        RESPONSE
     }
 
     public enum Decision {
@@ -38,7 +49,10 @@ public final class WorkerPolicy {
         /// addresses.
         TEST,
         /// Answer the message, but do not conclude from it that this node is up to date.
-        ANSWER_ONLY
+        ANSWER_ONLY,
+        /// Answer only about the worker's own paths and networks.
+        CONFINE,
+        IGNORE
     }
 
     public static Decision decide(NodeRecord sender, Input input) {
@@ -46,10 +60,40 @@ public final class WorkerPolicy {
             return Decision.ACCEPT;
         }
         return switch (input) {
-            case PROBE, SYNC, NAME_PAGE -> Decision.ACCEPT;
+            case PROBE, SYNC, NAME_PAGE, RESPONSE -> Decision.ACCEPT;
+            case REQUEST -> Decision.CONFINE;
             case DIGEST -> Decision.ANSWER_ONLY;
             case NETWORK_ENTRIES -> Decision.ASK_ADMIN;
+            case CONNECTION_TEST, INVENTORY -> Decision.IGNORE;
         };
+    }
+
+    public static boolean accepts(NodeRecord sender, Input input) {
+        return decide(sender, input) == Decision.ACCEPT;
+    }
+
+    /// Whether a member may ask about a node's path or connections.
+    ///
+    /// @param node null if the question names no known node
+    public static boolean mayAskAbout(NodeRecord sender, @Nullable NodeId node) {
+        return !sender.isWorker() || sender.id().equals(node);
+    }
+
+    /// Whether a member may get grants, descriptions and diagnostics for a container.
+    ///
+    /// @param container its IPv4 address; null if the question names no container
+    public static boolean mayUse(NodeRecord sender, @Nullable IpAddress container) {
+        WorkerLimits limits = sender.content().limits();
+        return limits == null
+                || (container != null
+                        && limits.overlay().prefix().contains(container)
+                        && limits.networks().contains(limits.overlay().around(container).number()));
+    }
+
+    /// Whether a member's labels may configure proxies.
+    public static boolean mayShare(NodeRecord member) {
+        WorkerLimits limits = member.content().limits();
+        return limits == null || limits.shares();
     }
 
     /// Decides on a report about a node other than the receiver. A worker adds no node, forgets
@@ -79,12 +123,13 @@ public final class WorkerPolicy {
     /// Whether a genuine record may be stored, whoever has sent it.
     ///
     /// @param held the node's previous record; null if an admin has introduced the node
-    public static boolean accepts(NodeRecord record, @Nullable NodeRecord held) {
+    public static boolean acceptsRecord(NodeRecord record, @Nullable NodeRecord held) {
         WorkerLimits limits = record.content().limits();
         return (held == null || Objects.equals(held.workerTerms(), record.workerTerms()))
                 && (limits == null
                         || (record.content().trusted().isEmpty()
-                                && record.content().claims().stream().allMatch(limits::allows)));
+                                && record.content().claims().stream()
+                                        .allMatch(it -> limits.allows(it))));
     }
 
     /// Whether a node with this record may prove, and hold, this kind of secret.

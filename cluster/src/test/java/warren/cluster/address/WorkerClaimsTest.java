@@ -112,7 +112,7 @@ final class WorkerClaimsTest {
 
     @Test
     void aWorkerClaimsOnlyInItsNetworks() {
-        var limits = new WorkerLimits(NETWORK, Set.of(1), Set.of(), false, false);
+        var limits = new WorkerLimits(NETWORK, Set.of(1), Set.of(), false, null);
         worker.limitTo(limits);
         worker.prepare(List.of(), 0);
         for (Allocation outside :

@@ -29,7 +29,7 @@ import warren.net.IpPrefix;
 /// Root on a worker of a [MemoryCluster]: it has the node's keys, and sends whatever it likes.
 final class HostileWorker {
     static final WorkerLimits WIDER =
-            new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0, 1, 2), Set.of("db"), true, true);
+            new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0, 1, 2), Set.of("db"), true, "vps");
 
     /// Everything that an admin has sent in a join exchange of this class.
     final List<JoinAction.Joined> welcomes = new ArrayList<>();

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.cluster.join;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.cluster.join.RedemptionFixture.INVITATION;
@@ -15,6 +17,7 @@ final class InvitationFuzzTest {
     void parsers(byte[] bytes) {
         text(Invitation.encode("warren2.", bytes));
         text(Invitation.encode("warren3.", bytes));
+        text(Invitation.encode("warren5.", bytes));
         text("warren2." + new String(bytes, US_ASCII));
         Redemption decision = RedemptionCodec.parseDecision(bytes);
         if (decision != null) {
@@ -32,6 +35,17 @@ final class InvitationFuzzTest {
             var event = holder.onBytes(bytes);
             assertTrue(event == null || event instanceof RedemptionInitiator.Failed);
         }
+    }
+
+    @FuzzTest
+    void aWorkerForwardsOnlyBytesThatItHasReceived(byte[] bytes) {
+        ForwardedJoin join = new ForwardedJoin();
+        byte[] frame = join.onRequestBytes(bytes);
+        assertTrue(
+                frame == null
+                        || new String(bytes, ISO_8859_1).contains(new String(frame, ISO_8859_1)));
+        assertFalse(join.isAccepted());
+        var _ = join.onReplyBytes(bytes);
     }
 
     private static void text(String text) {

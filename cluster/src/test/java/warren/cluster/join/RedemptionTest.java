@@ -66,7 +66,8 @@ final class RedemptionTest {
                         INVITATION.key(),
                         INVITATION.seeds(),
                         null,
-                        false);
+                        false,
+                        Invitation.Kind.PLAIN);
         assertEquals(
                 new RedemptionInitiator.Failed("it failed to prove that it issued the invitation"),
                 issuer.run(invitation, it -> it));
@@ -91,7 +92,8 @@ final class RedemptionTest {
                         INVITATION.key(),
                         INVITATION.seeds(),
                         null,
-                        false);
+                        false,
+                        Invitation.Kind.PLAIN);
         assertInstanceOf(RedemptionInitiator.Failed.class, issuer.run(other, it -> it));
         assertEquals(List.of(), issuer.redeemed);
     }

@@ -13,7 +13,7 @@ public final class Nodes {
     public static final ClusterId CLUSTER = ClusterId.parse("0123456789");
 
     public static final WorkerLimits LIMITS =
-            new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0, 1), Set.of("proxy"), false, false);
+            new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0, 1), Set.of("proxy"), false, null);
 
     private Nodes() {}
 

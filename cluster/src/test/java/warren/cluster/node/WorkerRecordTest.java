@@ -25,7 +25,7 @@ final class WorkerRecordTest {
                     Set.of(0, 64),
                     Set.of("a".repeat(63), "b".repeat(62), "c"),
                     true,
-                    true);
+                    "d".repeat(63));
 
     private static NodeRecord sign(NodeContent content) {
         return NodeRecord.signWithOptionalFields(
@@ -86,10 +86,10 @@ final class WorkerRecordTest {
                 List.of(Set.of("*"), Set.of("a,b"), Set.of("a".repeat(63), "b".repeat(63), "c"))) {
             assertThrows(
                     IllegalArgumentException.class,
-                    () -> new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0), names, false, false));
+                    () -> new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0), names, false, null));
         }
         assertThrows(
                 IllegalArgumentException.class,
-                () -> new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(65), Set.of(), false, false));
+                () -> new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(65), Set.of(), false, null));
     }
 }

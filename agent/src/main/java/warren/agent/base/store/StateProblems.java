@@ -21,7 +21,9 @@ public final class StateProblems {
     private static final String FREE_SPACE = "free space in that directory, or make it writable";
     private static final Remedy RESTORE =
             Remedy.of("restore it from a backup, and the agent resumes automatically");
-    private static final Remedy COPY = Remedy.of("copy it from another node of this cluster");
+    private static final Remedy COPY =
+            Remedy.of(
+                    "copy it from another node of this cluster, but never from an admin to a worker");
     private static final Remedy RESET =
             Remedy.of(
                     "if there is no other copy, reset this node and then join again",

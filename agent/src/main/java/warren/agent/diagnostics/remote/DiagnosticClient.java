@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.host.DiagnosticDatagram;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.map.LiveMap;
+import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.peer.PathLoop;
 import warren.cluster.node.Member;
@@ -139,6 +140,10 @@ public record DiagnosticClient(
     }
 
     private <R> @Nullable R send(Member member, Request<R> request, Supplier<Duration> timeout) {
+        NetworkMap now = map.get();
+        if (new WorkerRequests(now, now.own()).confine(request) == null) {
+            return null; // the member would not answer this worker
+        }
         Request.Encoded<R> encoded = request.encode();
         byte[] json = transport.request(member.address(), encoded.question().json(), timeout);
         try {

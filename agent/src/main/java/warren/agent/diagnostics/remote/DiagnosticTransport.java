@@ -19,6 +19,7 @@ import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.DiagnosticDatagram;
 import warren.agent.machine.host.Host;
 import warren.cluster.node.BoundedMap;
+import warren.cluster.policy.WorkerPolicy;
 import warren.control.MemberQuestion;
 import warren.net.IpAddress;
 
@@ -69,7 +70,16 @@ public final class DiagnosticTransport {
         this.whyRequests = new RequestQueue(host);
         this.sideRequests = new RequestQueue(host);
         this.otherRequests = new RequestQueue(host);
-        socket.subscribe(this::receive);
+        socket.subscribe(
+                it ->
+                        DiagnosticDatagram.isResponse(it) || DiagnosticDatagram.isRequest(it)
+                                ? it
+                                : null,
+                it ->
+                        DiagnosticDatagram.isResponse(it)
+                                ? WorkerPolicy.Input.RESPONSE
+                                : WorkerPolicy.Input.REQUEST,
+                this::receive);
     }
 
     /// Sends a request, and repeats it until the response arrives. Blocks the calling thread.
@@ -115,9 +125,7 @@ public final class DiagnosticTransport {
 
     private void receive(IpAddress from, byte[] datagram) {
         boolean response = DiagnosticDatagram.isResponse(datagram);
-        if (!response && !DiagnosticDatagram.isRequest(datagram)) {
-            return;
-        }
+
         RequestId id = new RequestId(from, DiagnosticDatagram.number(datagram));
         byte[] content = DiagnosticDatagram.json(datagram);
         byte[] earlier = sent.get(id);

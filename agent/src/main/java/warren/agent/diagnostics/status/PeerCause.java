@@ -113,7 +113,13 @@ record PeerCause(
         return List.of(
                 when(!isLostToAll(), blocking(local)),
                 when(state() == MemberState.LEFT, PEER_LEFT, name() + " left the cluster")
-                        .fix("to rejoin, pipe `warren invite` into `warren join -` on " + name()),
+                        .fix(
+                                "to rejoin, pipe `warren invite%s` into `warren join -` on %s"
+                                        .formatted(
+                                                peer.silentPeer().member().record().isWorker()
+                                                        ? " --worker"
+                                                        : "",
+                                                name())),
                 when(true, peer.secrets()),
                 // The secrets do not show which node is behind, so neither is told to discard
                 // state.
@@ -435,7 +441,7 @@ record PeerCause(
 
     private Remedy forget(String condition) {
         return Remedy.of(
-                "if " + name() + " " + condition + ", forget it on any node",
+                "if " + name() + " " + condition + ", forget it on an admin",
                 "warren forget " + ShellText.quote(peer.handle()));
     }
 

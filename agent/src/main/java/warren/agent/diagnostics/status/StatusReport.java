@@ -18,6 +18,7 @@ import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.member.Keyring;
 import warren.agent.membership.member.SecretRotator;
 import warren.agent.membership.peer.PathLoop;
+import warren.agent.naming.names.Names;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -57,7 +58,10 @@ public record StatusReport(
                 cluster.network().toString(),
                 own.name(),
                 own.id().toString(),
-                NodeAddress.of(cluster.id(), own.id()).toString());
+                NodeAddress.of(cluster.id(), own.id()).toString(),
+                false,
+                false,
+                Names.rights(own, core.gossip().networks().table()));
     }
 
     public Status status(HealthReport health, KeyStatus key) {
@@ -74,7 +78,8 @@ public record StatusReport(
                         texts(now.blocks(own)),
                         texts(own.content().endpoints()),
                         NodeRecord.currentVersion(),
-                        VersionReport.capabilities(own));
+                        VersionReport.capabilities(own),
+                        Names.rights(own, core.gossip().networks().table()));
         List<ContainerStatus> containers =
                 now.local().containers().stream()
                         .sorted(Comparator.comparing(Container::title))
@@ -212,7 +217,8 @@ public record StatusReport(
                         .toList(),
                 peer.pathInfo(now),
                 forgetAfter == null ? null : (Long) forgetAfter.toSeconds(),
-                record.entryPoint() != null);
+                record.entryPoint() != null,
+                Names.rights(record, core.gossip().networks().table()));
     }
 
     private static List<String> texts(List<?> values) {

@@ -50,6 +50,13 @@ public final class VersionReport {
                 .filter(it -> it.state().isListed() && it.record().isTooOld())
                 .limit(MAX_LISTED)
                 .forEach(it -> problems.add(tooOld(it.record().name(), it.record().version())));
+        if (map.hasWorkers()) {
+            map.peers().stream()
+                    .map(Member::record)
+                    .filter(it -> !it.supports(Capability.WORKERS))
+                    .limit(MAX_LISTED)
+                    .forEach(it -> problems.add(lacksWorkers(it.name())));
+        }
         inputs.stream().limit(MAX_LISTED).forEach(input -> problems.add(describe(input, map)));
         if (inputs.size() > MAX_LISTED) {
             problems.add(
@@ -58,6 +65,13 @@ public final class VersionReport {
                             "list all of it with `warren peers`"));
         }
         return problems;
+    }
+
+    static Diagnosis lacksWorkers(String node) {
+        return ProblemCode.VERSION_MISMATCH
+                .of(node + " does not know this cluster's workers")
+                .because("its version of Warren exchanges no traffic with workers")
+                .fix("upgrade Warren on " + node);
     }
 
     /// @param version null if the node does not report it

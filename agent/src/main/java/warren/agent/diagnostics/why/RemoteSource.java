@@ -35,6 +35,11 @@ record RemoteSource(LocalSource local, ConnectionResolver resolver, PortChecks p
 
     WhyReport test(Member node, Target source, Service service) throws IOException {
         String name = source.nodeName();
+        if (ports.client().map().get().own().isWorker()) {
+            throw RefusedException.of(
+                    "this node is a worker, which can test only its own containers' connections",
+                    "run this command on an admin, or on " + name);
+        }
         var request = new Request.Why(source.workload(), service.toString());
         WhyResponse response =
                 ports.client().requestWhileRunning(node, request, SILENT_TIMEOUT, REMOTE_TIMEOUT);

@@ -145,7 +145,7 @@ final class DockerProblems {
                 .because("both networks use " + subnet)
                 .fix("remove " + inDocker + " from Docker")
                 .fix(
-                        "remove " + network + " from the cluster, on any node",
+                        "remove " + network + " from the cluster, on an admin",
                         "warren network remove " + network);
     }
 
@@ -161,7 +161,7 @@ final class DockerProblems {
                 .fix(
                         "stop the containers on "
                                 + name
-                                + ", and create the network again on any node",
+                                + ", and create the network again on an admin",
                         "warren network remove %1$s && warren network create %2$s%1$s"
                                 .formatted(name, network.internal() ? "--internal " : ""));
     }

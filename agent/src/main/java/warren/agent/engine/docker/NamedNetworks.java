@@ -20,6 +20,7 @@ import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.WorkerLimits;
 import warren.control.Diagnosis;
 import warren.control.NetworkReport;
 import warren.control.NetworkRequest;
@@ -73,6 +74,7 @@ public final class NamedNetworks implements Feature {
         NetworkEntry before = usage.table().get(name);
         if (!(before instanceof Definition existing)) {
             refuseOtherCase(name);
+            refuseSuffixOfDevices(name);
             replica.define(name, usage.choose(request), request.internal());
         } else if (existing.internal() != request.internal()
                 || (requested != 0 && requested != existing.subnet())) {
@@ -91,6 +93,21 @@ public final class NamedNetworks implements Feature {
                     "network " + name + " is defined, but not usable on this node", problem);
         }
         return new Outcome<>(report(List.of(created)), !(before instanceof Definition));
+    }
+
+    /// `NAME.NETWORK` would also be the name of a worker's device.
+    private void refuseSuffixOfDevices(String name) throws RefusedException {
+        for (Member member : gossip.view().members()) {
+            WorkerLimits limits = member.record().content().limits();
+            if (limits != null && name.equalsIgnoreCase(limits.devices())) {
+                throw RefusedException.of(
+                        "the names of the devices of "
+                                + member.record().name()
+                                + " end with ."
+                                + limits.devices(),
+                        "choose another name");
+            }
+        }
     }
 
     /// DNS ignores case, so `NAME.NETWORK` would be ambiguous.

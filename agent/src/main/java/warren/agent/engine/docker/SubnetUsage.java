@@ -15,6 +15,7 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.policy.WorkerPolicy;
 import warren.control.NetworkRequest;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
@@ -42,11 +43,19 @@ record SubnetUsage(
         }
         if (requested == 0) {
             String hint = "remove a network, or reuse the subnet of a removed one with --subnet";
-            return table.pick(request.name(), subnet -> user(subnet) == null && !isClaimed(subnet))
+            return table.pick(
+                            request.name(),
+                            subnet ->
+                                    user(subnet) == null
+                                            && !isClaimed(subnet)
+                                            && !isOpenToWorker(subnet))
                     .orElseThrow(
                             () -> RefusedException.of("all isolated subnets are in use", hint));
         }
         String user = user(requested);
+        if (user == null && isOpenToWorker(requested)) {
+            user = "a worker, which keeps its rights until it is evicted";
+        }
         if (user != null) {
             throw RefusedException.of(
                     request.subnet() + " is used by " + user, "omit --subnet to get a free one");
@@ -86,7 +95,10 @@ record SubnetUsage(
         }
         for (NodeRecord peer : peers()) {
             if (names.getOrDefault(peer.id(), List.of()).stream()
-                    .anyMatch(it -> contains(subnet, it.address()))) {
+                    .anyMatch(
+                            it ->
+                                    contains(subnet, it.address())
+                                            && WorkerPolicy.mayUse(peer, it.address()))) {
                 nodes.add(peer.name());
             }
         }
@@ -120,6 +132,13 @@ record SubnetUsage(
         return Stream.concat(Stream.of(view.own()), peers().stream())
                 .flatMap(record -> record.content().claims().stream())
                 .anyMatch(claim -> contains(subnet, claim.prefix().address()));
+    }
+
+    /// A worker keeps its right to the subnet of a removed network.
+    private boolean isOpenToWorker(int subnet) {
+        return view.members().stream()
+                .flatMap(it -> Stream.ofNullable(it.record().content().limits()))
+                .anyMatch(it -> it.networks().contains(subnet));
     }
 
     private List<NodeRecord> peers() {

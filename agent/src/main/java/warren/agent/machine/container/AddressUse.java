@@ -76,7 +76,7 @@ public record AddressUse(
         if (dead) {
             return problem.because("node " + winner + ", which is dead, owns " + conflict.address())
                     .fix("give " + container + " another address in the same subnet")
-                    .fix("release the dead node's addresses, on any node")
+                    .fix("release the dead node's addresses, on an admin")
                     .withCommand("warren forget " + conflict.winner());
         }
         return problem.because("node " + winner + " also uses " + conflict.address())

@@ -7,6 +7,7 @@ import static warren.agent.base.store.StateFile.text;
 
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -74,7 +75,7 @@ record DevicesFile(String node, PrivateKey key, List<Device> devices) {
     private static Device device(JsonNode tree) {
         String name = text(tree, "name");
         IpAddress address = address(tree);
-        if (!Device.isName(name)) {
+        if (!Arrays.stream(name.split("\\.", 2)).allMatch(Device::isName)) {
             throw new IllegalArgumentException("a device has an invalid name");
         }
         return new Device(

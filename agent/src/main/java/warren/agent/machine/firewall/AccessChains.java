@@ -49,12 +49,20 @@ final class AccessChains {
     private final List<Family> families;
 
     private final PermitRules permits;
+    private final List<String> machines;
 
     /// The interfaces that lead to other nodes.
     private final List<String> nodeLinks;
 
     /// @param overlay6 the prefix of the containers' IPv6 addresses
-    AccessChains(NftScript script, AccessFilters filters, IpPrefix overlay6, boolean vxlan) {
+    /// @param machines the links of the exposed machines, if the cluster has workers
+    AccessChains(
+            NftScript script,
+            AccessFilters filters,
+            IpPrefix overlay6,
+            boolean vxlan,
+            List<String> machines) {
+        this.machines = machines;
         this.script = script;
         this.filters = filters;
         this.nodeLinks =
@@ -81,22 +89,35 @@ final class AccessChains {
     }
 
     /// Add it before the rules that accept packets to Warren's interfaces.
-    void addQuarantine() {
+    void addQuarantine(WorkerRules workers) {
         if (!filters.quarantined().isEmpty()) {
             for (String link : nodeLinks) {
                 script.add(Hook.POSTROUTING, "oifname " + link + " jump wr_quarantine");
+            }
+            if (!workers.openToAdmins().isEmpty()) {
+                matchSources(
+                        "wr_quarantine",
+                        "wr_open_to_admins",
+                        workers.openToAdmins(),
+                        "goto wr_to_admins");
+                workers.returnForAdmins(script, "wr_to_admins", "daddr");
+                script.add("wr_to_admins", "$drop");
             }
             dropSources("wr_quarantine", filters.quarantined());
         }
     }
 
     private void dropSources(String chain, List<IpAddress> sources) {
+        matchSources(chain, chain, sources, "$drop");
+    }
+
+    private void matchSources(String chain, String set, List<IpAddress> sources, String verdict) {
         for (Family family : families) {
             script.set(
-                    chain + family.version(),
+                    set + family.version(),
                     "typeof " + family.match() + " saddr",
                     sources.stream().map(family.address()));
-            script.add(chain, family.match() + " saddr @" + chain + family.version() + " $drop");
+            script.add(chain, family.match() + " saddr @" + set + family.version() + " " + verdict);
         }
     }
 
@@ -210,7 +231,14 @@ final class AccessChains {
     }
 
     private void addChain(Target target, @Nullable Map<String, Long> refused) {
-        permits.addForSources(chain(target), target.permits());
+        List<Permit> all = target.permits();
+        if (machines.contains(target.link()) && all.stream().anyMatch(it -> it.clients() == null)) {
+            // An exposed machine admits a worker only by name.
+            permits.addForSources(
+                    chain(target), all.stream().filter(it -> it.clients() != null).toList());
+            script.add(chain(target), WorkerRules.REFUSE);
+        }
+        permits.addForSources(chain(target), all);
         addOwnConnections(target);
         if (refused == null) {
             script.add(chain(target), "$drop");

@@ -29,9 +29,12 @@ public record HostPorts(
 
     /// Whether other nodes may connect to a port at this node's node address.
     public boolean isOpenToNodes(int port, boolean tcp) {
-        return served.contains(port)
-                || servedToNodes.contains(port)
-                || (tcp ? port == joinPort : agentPorts().contains(port));
+        return served.contains(port) || servedToNodes.contains(port) || isOwnPort(port, tcp);
+    }
+
+    /// Whether Warren itself uses a port at the node address.
+    public boolean isOwnPort(int port, boolean tcp) {
+        return tcp ? port == joinPort : agentPorts().contains(port);
     }
 
     /// Containers may ping the node, query its resolver, reply to it and use the served ports. This
@@ -39,7 +42,9 @@ public record HostPorts(
     ///
     /// A connection to the node address continues once it is open, so that an upgrade or a changed
     /// setting does not end the administrator's SSH session.
-    void addTo(NftScript script) {
+    ///
+    /// @param hasWorkers whether the served ports need the [WorkerRules]
+    void addTo(NftScript script, boolean hasWorkers) {
         script.add(
                 Hook.EARLY_INPUT,
                 """
@@ -61,7 +66,7 @@ public record HostPorts(
                                         .map(String::valueOf)
                                         .collect(Collectors.joining(", ")),
                                 joinPort));
-        accept(script, "wr_to_node_address", "wr_served_nodes", servedToNodes);
+        accept(script, "wr_to_node_address", "wr_served_nodes", servedToNodes, hasWorkers);
         script.add("wr_to_node_address", "goto wr_to_node");
         script.add(
                 "wr_to_node",
@@ -70,14 +75,19 @@ public record HostPorts(
                 meta l4proto { icmp, icmpv6 } accept
                 ip daddr $gateway meta l4proto { tcp, udp } th dport 53 accept
                 """);
-        accept(script, "wr_to_node", "wr_served", served);
+        accept(script, "wr_to_node", "wr_served", served, hasWorkers);
         script.add("wr_to_node", "$refuse");
     }
 
-    private static void accept(NftScript script, String chain, String set, List<Integer> ports) {
+    private static void accept(
+            NftScript script, String chain, String set, List<Integer> ports, boolean hasWorkers) {
         if (!ports.isEmpty()) {
             script.set(set, "typeof tcp dport", ports.stream());
-            script.add(chain, "meta l4proto { tcp, udp } th dport @" + set + " accept");
+            String match = "meta l4proto { tcp, udp } th dport @" + set + " ";
+            if (hasWorkers) {
+                script.add(chain, match + WorkerRules.REFUSE);
+            }
+            script.add(chain, match + "accept");
         }
     }
 }

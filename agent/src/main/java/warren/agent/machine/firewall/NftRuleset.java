@@ -15,6 +15,7 @@ import warren.agent.machine.kernel.DockerBridge;
 import warren.agent.machine.kernel.Forwarding;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.machine.kernel.PolicyRules;
+import warren.control.text.NameHash;
 import warren.linux.netfilter.NftChain;
 import warren.linux.netfilter.NftChanges;
 import warren.net.IpAddress;
@@ -46,7 +47,8 @@ public record NftRuleset(
         List<Forwarder> forwarders,
         AccessFilters access,
         UnusedAddresses unused,
-        FailClosedMarks marks) {
+        FailClosedMarks marks,
+        WorkerRules workers) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = FixedPorts.INSIDE_TUNNEL;
 
@@ -76,16 +78,7 @@ public record NftRuleset(
 
         /// Splits the prefixes that contain `source` so that none does.
         public VxlanSender without(IpAddress source) {
-            List<IpPrefix> rest = new ArrayList<>(prefixes);
-            for (IpPrefix prefix : prefixes) {
-                if (prefix.contains(source)) {
-                    rest.remove(prefix);
-                    for (int length = prefix.length() + 1; length <= 32; length++) {
-                        int sibling = (int) source.low() ^ (1 << (32 - length));
-                        rest.add(new IpPrefix(IpAddress.v4(sibling), length));
-                    }
-                }
-            }
+            List<IpPrefix> rest = IpPrefix.without(prefixes, source);
             return new VxlanSender(address, subnet, rest);
         }
     }
@@ -183,7 +176,12 @@ public record NftRuleset(
         List<VxlanSender> senders = fib ? vxlanSenders : List.of();
         NftScript script = new NftScript(variables(missing), host);
         AccessChains rules =
-                new AccessChains(script, access, overlay.getLast(), !senders.isEmpty());
+                new AccessChains(
+                        script,
+                        access,
+                        overlay.getLast(),
+                        !senders.isEmpty(),
+                        workers.apply() ? machineLinks() : List.of());
         // Each call appends to the chains, so the order matters: counters must see probes under the
         // tunnel's port, and must not blame the host's firewall for what isolation refuses.
         ShortcutRules.addTunnel(script, tunnel, ports, counted);
@@ -191,7 +189,7 @@ public record NftRuleset(
         if (marks.forRouting()) {
             MarkRules.add(script, List.of(overlay.getFirst(), overlay.getLast(), nodes));
         }
-        rules.addQuarantine();
+        rules.addQuarantine(workers);
         SpoofingRules.add(
                 script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));
         if (probed) {
@@ -206,6 +204,11 @@ public record NftRuleset(
                 ForwarderRules.addUdpReplies(script, forwarders);
             }
         }
+        List<String> open = new ArrayList<>(machineLinks());
+        if (!open.isEmpty()) {
+            access.targets().forEach(it -> open.remove(it.link()));
+        }
+        workers.addTo(script, open);
         IsolationRules.addForwarding(script, isolation, !containers.isEmpty());
         TransitRules.add(script, borrowed);
         if (!containers.isEmpty()) {
@@ -223,7 +226,7 @@ public record NftRuleset(
         if (forwards) {
             ResolverRules.add(script, devices, missing);
         }
-        hostPorts.addTo(script);
+        hostPorts.addTo(script, workers.apply());
         if (probed) {
             ProbeRules.addIncoming(script, ports, !senders.isEmpty());
         }
@@ -241,6 +244,10 @@ public record NftRuleset(
             unused.addTo(script);
         }
         return script.content();
+    }
+
+    private List<String> machineLinks() {
+        return forwarders.stream().map(Forwarder::link).toList();
     }
 
     /// Whether the two rulesets differ at most in their containers and access rules, so that the
@@ -261,7 +268,8 @@ public record NftRuleset(
                         other.forwarders,
                         other.access,
                         other.unused,
-                        marks));
+                        marks,
+                        other.workers));
     }
 
     private Map<String, String> variables(Set<NftFeature> missing) {
@@ -321,6 +329,9 @@ public record NftRuleset(
         forwarders.forEach(it -> all.add("exposed " + it.link + " " + it.target()));
         if (!access.equals(AccessFilters.NONE)) {
             all.add("access " + access.digest());
+        }
+        if (workers.apply()) {
+            all.add("admins " + NameHash.of(workers.toString(), 32));
         }
         borrowed.ipv4().forEach(link -> all.add("borrowed " + link));
         if (borrowed.ipv6() != null) {

@@ -45,7 +45,8 @@ final class NftTable implements AutoCloseable {
                     List.of(),
                     AccessFilters.NONE,
                     UnusedAddresses.NONE,
-                    FailClosedMarks.ALL);
+                    FailClosedMarks.ALL,
+                    WorkerRules.NONE);
 
     private final Nft nft;
     private final Path file;

@@ -5,6 +5,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.policy.WorkerPolicy;
 import warren.net.IpAddress;
 
 /// The UDP socket on which agents exchange requests inside the tunnel. The tunnel authenticates the
@@ -13,20 +18,41 @@ public final class AgentSocket implements AutoCloseable {
     public static final int PORT = 822;
 
     private final List<GossipSocket.Receiver> receivers = new CopyOnWriteArrayList<>();
+    private final Function<IpAddress, @Nullable NodeRecord> members;
     private final OverlaySocket socket;
     private final Loop loop;
 
     /// @param own this node's address
-    public AgentSocket(Host host, IpAddress own) {
+    /// @param members finds the record of the node at an address
+    public AgentSocket(
+            Host host, IpAddress own, Function<IpAddress, @Nullable NodeRecord> members) {
+        this.members = members;
         GossipSocket.Receiver toAll =
                 (from, bytes) -> receivers.forEach(it -> it.onDatagram(from, bytes));
         this.socket = new OverlaySocket(host, own, PORT, toAll);
         this.loop = host.loop("agent-socket", this::bind);
     }
 
-    /// Each receiver gets all datagrams, and recognises its own by their first byte.
-    public void subscribe(GossipSocket.Receiver receiver) {
-        receivers.add(receiver);
+    /// Passes one protocol's messages from members to a handler, unless [WorkerPolicy] ignores
+    /// them.
+    ///
+    /// @param parser returns null for a datagram of another protocol
+    /// @param kind a switch without a default, so that a new message needs a decision
+    public <M> void subscribe(
+            Function<byte[], @Nullable M> parser,
+            Function<M, WorkerPolicy.Input> kind,
+            BiConsumer<IpAddress, M> handler) {
+        receivers.add(
+                (from, datagram) -> {
+                    M message = parser.apply(datagram);
+                    NodeRecord sender = message == null ? null : members.apply(from);
+                    if (message != null
+                            && sender != null
+                            && WorkerPolicy.decide(sender, kind.apply(message))
+                                    != WorkerPolicy.Decision.IGNORE) {
+                        handler.accept(from, message);
+                    }
+                });
     }
 
     public void start() {

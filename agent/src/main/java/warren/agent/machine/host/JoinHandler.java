@@ -3,6 +3,7 @@ package warren.agent.machine.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinResponder;
 import warren.net.IpAddress;
@@ -19,4 +20,9 @@ public interface JoinHandler {
     ///
     /// @param source the address from which it connected
     void install(JoinAction.Install wanted, IpAddress source) throws IOException;
+
+    /// Creates the relay for one connection; null unless this node is a worker.
+    default @Nullable JoinRelay relay() {
+        return null;
+    }
 }

@@ -182,9 +182,14 @@ final class JoinListener implements JoinPort {
         IpAddress source = IpAddress.of(socket.getInetAddress());
         Exchange exchange = null;
         try (socket;
-                JoinResponder responder = handler.responder()) {
-            exchange = new Exchange(socket, responder, source, deadlineNanos);
-            exchange.run();
+                JoinRelay relay = handler.relay();
+                JoinResponder responder = relay == null ? handler.responder() : null) {
+            if (relay != null) {
+                forward(socket, relay, source);
+            } else if (responder != null) {
+                exchange = new Exchange(socket, responder, source, deadlineNanos);
+                exchange.run();
+            }
         } catch (IOException e) {
             logFailure(source, e.getMessage());
         } catch (UncheckedIOException e) {
@@ -194,6 +199,26 @@ final class JoinListener implements JoinPort {
             connections.remove(socket);
         }
         return exchange != null && exchange.began;
+    }
+
+    /// The connection stays pending, and so is closed at its deadline or if there are too many.
+    private void forward(Socket socket, JoinRelay relay, IpAddress source) throws IOException {
+        byte[] chunk = new byte[CHUNK];
+        int read = socket.getInputStream().read(chunk);
+        if (read >= 0 && !limiter.hear(source, false, System.nanoTime())) {
+            BusySignal.send(socket.getOutputStream());
+            return;
+        }
+        try {
+            while (read >= 0
+                    && !relay.onBytes(Arrays.copyOf(chunk, read), socket.getOutputStream())) {
+                read = socket.getInputStream().read(chunk);
+            }
+        } finally {
+            if (relay.isAccepted()) {
+                limiter.forwarded(source);
+            }
+        }
     }
 
     private void logFailure(IpAddress source, @Nullable String reason) {
@@ -221,6 +246,7 @@ final class JoinListener implements JoinPort {
 
         void run() throws IOException {
             responder.limit(this::isWithinRate);
+            responder.connectedFrom(source);
             InputStream in = socket.getInputStream();
             byte[] chunk = new byte[CHUNK];
             while (!finished) {

@@ -80,13 +80,20 @@ public final class KeyOwners {
         contested = new HashMap<>();
         announced.forEach(
                 (key, claimants) -> {
-                    turns.put(key, turn(key, claimants, nowNanos));
+                    turns.put(key, turn(key, preferAdmins(claimants), nowNanos));
                     if (claimants.size() > 1) {
                         contested.put(key, claimants);
                     }
                 });
         report(impostors == null ? List.of() : impostors);
         return members.stream().filter(this::hasItsTurn).toList();
+    }
+
+    /// An admin announces only its own key, so a worker gets no turn that would cut the admin off.
+    private static List<Member> preferAdmins(List<Member> claimants) {
+        return claimants.size() == 1 || claimants.stream().allMatch(it -> it.record().isWorker())
+                ? claimants
+                : claimants.stream().filter(it -> !it.record().isWorker()).toList();
     }
 
     private boolean hasItsTurn(Member member) {

@@ -19,7 +19,9 @@ import warren.agent.membership.join.JoinDialer;
 import warren.agent.membership.map.EndpointInput;
 import warren.cluster.join.InvitationId;
 import warren.cluster.node.HostPort;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.control.DialStatus;
 import warren.control.RefusedException;
 import warren.control.text.UserText;
@@ -53,14 +55,23 @@ public final class InvitationDialer {
         void connectTo(HostPort member) throws IOException;
     }
 
+    /// A worker answers no join exchange.
+    public interface Workers {
+        /// Tries the tunnel to a worker at this host, and returns whether the tunnel works.
+        boolean reach(NodeRecord worker, HostPort at) throws IOException;
+    }
+
     private final NodeCore core;
+    private final Workers workers;
     private final Host host;
     private final Holders holders;
     private final Members members;
     private final StateFile<Map<InvitationId, HostPort>> file;
     private final Map<InvitationId, Dial> dials = new LinkedHashMap<>();
 
-    public InvitationDialer(NodeCore core, Holders holders, Members members) throws IOException {
+    public InvitationDialer(NodeCore core, Holders holders, Members members, Workers workers)
+            throws IOException {
+        this.workers = workers;
         this.core = core;
         this.host = core.host();
         this.holders = holders;
@@ -181,7 +192,20 @@ public final class InvitationDialer {
         }
 
         private void attempt(List<NodeId> usedBy) throws IOException {
-            if (core.gossip().view().members().stream().anyMatch(it -> usedBy.contains(it.id()))) {
+            NodeRecord joined =
+                    core.gossip().view().members().stream()
+                            .map(Member::record)
+                            .filter(it -> usedBy.contains(it.id()))
+                            .findFirst()
+                            .orElse(null);
+            if (joined != null && joined.isWorker()) {
+                finished = workers.reach(joined, target);
+                if (!finished) {
+                    boolean _ = holders.dial(target, id); // it may have missed its welcome
+                }
+                return;
+            }
+            if (joined != null) {
                 try {
                     members.connectTo(target);
                     finished = true;

@@ -4,6 +4,7 @@ package warren.agent.membership.invitation;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -23,10 +24,13 @@ import warren.agent.membership.member.Keyring;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
+import warren.cluster.join.JoinToken;
 import warren.cluster.join.Redemption;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.LabelledHash;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.cluster.node.WorkerLimits;
@@ -40,6 +44,7 @@ import warren.control.NewInvitation;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.Routes;
+import warren.net.WebSocketUrl;
 
 /// Issues invitations and decides who may redeem them. One lock serialises all decisions.
 public final class Invitations implements InvitationIssuer, Feature {
@@ -63,6 +68,9 @@ public final class Invitations implements InvitationIssuer, Feature {
 
     /// Time servers may step the clock back by this much without suspending invitations.
     private static final long CLOCK_TOLERANCE_SECONDS = 60;
+
+    /// How many addresses of workers an invitation lists.
+    private static final int MAX_FORWARDERS = 6;
 
     private final Host host;
     private final NodeCore core;
@@ -101,17 +109,40 @@ public final class Invitations implements InvitationIssuer, Feature {
         return created;
     }
 
-    /// No route offers this, because other nodes do not filter a worker's names and packets yet.
-    public NewInvitation createForWorker(InviteRequest request, WorkerLimits limits)
-            throws IOException {
-        return create(request, null, limits);
+    /// @param dial see [DialRequest]; null if the holder connects
+    public NewInvitation createForWorker(
+            InviteRequest request, @Nullable String dial, WorkerLimits limits) throws IOException {
+        if (dial != null && Objects.requireNonNullElse(request.uses(), 1) != 1) {
+            throw RefusedException.of("an invitation with dial admits one node", "omit uses");
+        }
+        NewInvitation created =
+                create(request, dial == null ? null : dialer.parseTarget(dial), limits);
+        dialHolders();
+        return created;
+    }
+
+    /// The live workers that are not behind NAT, which forward joins to this node.
+    private List<NodeRecord> publicWorkers() {
+        return gossip.view().alive().stream()
+                .map(Member::record)
+                .filter(it -> it.isWorker() && !it.isEphemeral() && it.content().relays().isEmpty())
+                .toList();
+    }
+
+    /// This node's own, or else a worker's; null if there is none.
+    private @Nullable WebSocketUrl entryPoint() {
+        return Stream.concat(Stream.of(gossip.view().own()), publicWorkers().stream())
+                .flatMap(it -> Stream.ofNullable(it.entryPoint()))
+                .findFirst()
+                .orElse(null);
     }
 
     /// An operator who has configured an endpoint or an entry point has made this node reachable.
     private List<String> natWarning() {
         if (core.map().get().paths().nat() == null
                 || !core.settings().current().endpoints().isEmpty()
-                || gossip.view().own().entryPoint() != null) {
+                || gossip.view().own().entryPoint() != null
+                || !publicWorkers().isEmpty()) {
             return List.of();
         }
         return List.of(
@@ -134,7 +165,11 @@ public final class Invitations implements InvitationIssuer, Feature {
         InvitationId id = new InvitationId(host.random().nextLong());
         Invitation invitation =
                 Invitation.issue(core.cluster().id(), core.saved().identity(), id, joinAddresses())
-                        .withEntryPoint(gossip.view().own().entryPoint());
+                        .withEntryPoint(entryPoint());
+        if (limits != null || core.map().get().hasWorkers()) {
+            invitation =
+                    invitation.as(limits == null ? Invitation.Kind.ADMIN : Invitation.Kind.WORKER);
+        }
         long now = host.instant().getEpochSecond();
         IssuedInvitation entry =
                 new IssuedInvitation(
@@ -164,7 +199,8 @@ public final class Invitations implements InvitationIssuer, Feature {
                 id.toString(),
                 expires,
                 uses,
-                target == null ? natWarning() : List.of());
+                target == null ? natWarning() : List.of(),
+                null);
     }
 
     /// @throws RefusedException if no node could join through this one
@@ -182,9 +218,18 @@ public final class Invitations implements InvitationIssuer, Feature {
         if (addresses.isEmpty()) {
             throw RefusedException.of(
                     "this node has no address that others could reach",
-                    "run `warren invite` on another member");
+                    "run `warren invite` on another admin");
         }
-        return Stream.concat(addresses.stream(), localSeeds.get().stream()).distinct().toList();
+        List<HostPort> all = new ArrayList<>(addresses);
+        all.addAll(localSeeds.get());
+        List<HostPort> forwarders =
+                publicWorkers().stream()
+                        .flatMap(it -> Rejoiner.addresses(it).stream())
+                        .limit(MAX_FORWARDERS)
+                        .toList();
+        // Each address that does not answer costs a new node three seconds.
+        all.addAll(core.map().get().paths().nat() == null ? all.size() : 0, forwarders);
+        return all.stream().distinct().limit(JoinToken.MAX_SEEDS).toList();
     }
 
     private synchronized List<InvitationStatus> list() {

@@ -57,6 +57,7 @@ record IssuedInvitation(
                 denial == null ? "open" : denial.name().toLowerCase(Locale.ROOT),
                 Instant.ofEpochSecond(expires).toString(),
                 uses,
-                usedBy.stream().map(NodeId::toString).toList());
+                usedBy.stream().map(NodeId::toString).toList(),
+                limits != null);
     }
 }

@@ -98,7 +98,11 @@ public final class Redeemer {
     private Redemption exchange(JoinConnection connection, JoinInitiator.Objection objection)
             throws IOException {
         try (RedemptionInitiator initiator = new RedemptionInitiator(invitation)) {
-            connection.write(initiator.start(host.random()));
+            connection.write(
+                    new WireWriter()
+                            .put(invitation.preface())
+                            .put(initiator.start(host.random()))
+                            .toBytes());
             for (byte[] bytes = connection.read(); bytes != null; bytes = connection.read()) {
                 switch (initiator.onBytes(bytes)) {
                     case null -> {}
@@ -133,7 +137,7 @@ public final class Redeemer {
             case Redemption.Denied denied -> {
                 directory.delete(NodeFiles.PENDING_JOIN);
                 throw refused(
-                        denied.message(), "create another with `warren invite` on a member", false);
+                        denied.message(), "create another with `warren invite` on an admin", false);
             }
         };
     }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.JoinConnection;
 import warren.agent.membership.join.JoinAddress.Target;
+import warren.cluster.join.Invitation;
 import warren.cluster.join.JoinAction;
 import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinInitiator;
@@ -16,6 +17,8 @@ import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Identity;
 import warren.cluster.node.IdentityKey;
+import warren.cluster.node.KnownNode;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.EpochSecret;
@@ -27,6 +30,7 @@ import warren.net.limit.CounterCeiling;
 /// @param objection consulted before a member admits this node; may refuse the overlay network
 /// @param newerRecord see [JoinInitiator#showNewerRecord]
 /// @param admins see [JoinInitiator#believe]
+/// @param invitation the one that this node has just redeemed; null if there is none
 public record JoinDialer(
         Host host,
         ClusterId cluster,
@@ -34,7 +38,8 @@ public record JoinDialer(
         Identity identity,
         JoinInitiator.Objection objection,
         @Nullable NodeRecord newerRecord,
-        Predicate<IdentityKey> admins) {
+        Predicate<IdentityKey> admins,
+        @Nullable Invitation invitation) {
     /// The dialer of an admin, to which only other admins can answer.
     public JoinDialer(
             Host host,
@@ -43,7 +48,7 @@ public record JoinDialer(
             Identity identity,
             JoinInitiator.Objection objection,
             @Nullable NodeRecord newerRecord) {
-        this(host, cluster, secret, identity, objection, newerRecord, _ -> true);
+        this(host, cluster, secret, identity, objection, newerRecord, _ -> true, null);
     }
 
     /// A member's answer, and where it was reached.
@@ -54,7 +59,19 @@ public record JoinDialer(
             JoinAction.Joined joined,
             JoinAddress at,
             @Nullable IpAddress responder,
-            @Nullable SecretLifetime lifetime) {}
+            @Nullable SecretLifetime lifetime,
+            @Nullable NodeId forwarder) {
+        /// The node at the address that was dialed: the responder, or the worker that has forwarded
+        /// the
+        /// exchange.
+        public NodeRecord dialed() {
+            return joined.nodes().stream()
+                    .map(KnownNode::record)
+                    .filter(it -> it.id().equals(forwarder))
+                    .findFirst()
+                    .orElse(joined.responder());
+        }
+    }
 
     /// No member admitted this node. The message gives the reason of each seed.
     public static final class NotJoinedException extends IOException {
@@ -147,11 +164,19 @@ public record JoinDialer(
                                 host.random(),
                                 objection)) {
             initiator.believe(admins);
+            if (invitation != null) {
+                connection.write(invitation.preface());
+            }
             if (newerRecord != null) {
                 initiator.showNewerRecord(newerRecord);
             }
             JoinAction.Joined joined = runExchange(connection, initiator);
-            return new Welcome(joined, seed, target.address(), initiator.secretLifetime());
+            return new Welcome(
+                    joined,
+                    seed,
+                    target.address(),
+                    initiator.secretLifetime(),
+                    initiator.forwarder());
         }
     }
 

@@ -19,8 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.SavedNode;
 import warren.agent.machine.host.Host;
+import warren.agent.machine.host.JoinConnection;
 import warren.agent.machine.host.JoinHandler;
 import warren.agent.machine.host.JoinPort;
+import warren.agent.machine.host.JoinRelay;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.member.MemberListener;
 import warren.cluster.join.Invitation;
@@ -31,9 +33,11 @@ import warren.cluster.join.JoinResponder;
 import warren.cluster.join.JoinToken;
 import warren.cluster.join.Redemption;
 import warren.cluster.join.SecretLifetime;
+import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
+import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WorkerLimits;
@@ -96,7 +100,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
     /// Opens the join port unless it is open. The node also runs without it: another program may
     /// have taken it while the agent was stopped.
     public synchronized void open(int port) {
-        if (socket != null || closed || node.own().isWorker()) { // only admins answer joins
+        if (socket != null || closed) {
             return;
         }
         try {
@@ -182,6 +186,28 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         return responder;
     }
 
+    @Override
+    public @Nullable JoinRelay relay() {
+        return node.own().isWorker() ? new JoinRelay(this::dialAdmin) : null;
+    }
+
+    private JoinConnection dialAdmin(@Nullable NodeId wanted) throws IOException {
+        List<Member> admins =
+                (wanted == null ? gossip.view().alive() : gossip.view().listed())
+                        .stream()
+                                .filter(
+                                        it ->
+                                                !it.record().isWorker()
+                                                        && (wanted == null
+                                                                || it.id().equals(wanted)))
+                                .toList();
+        if (admins.isEmpty()) {
+            throw new IOException("this worker reaches no admin that could answer");
+        }
+        Member admin = admins.get(host.random().nextInt(admins.size()));
+        return host.dial(admin.address().toInetAddress(), admin.record().content().joinPort());
+    }
+
     private Redemption redeem(InvitationId id, NodeId holder) {
         try {
             secretFile.rotateIfRefused();
@@ -221,6 +247,13 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
                             + " needs Warren "
                             + NodeRecord.OLDEST_VERSION
                             + " or later to join");
+        }
+        if (isNew
+                && !record.supports(Capability.WORKERS)
+                && gossip.view().listed().stream().anyMatch(it -> it.record().isWorker())) {
+            throw new IOException(
+                    record.name()
+                            + " needs a later version of Warren to join a cluster with workers");
         }
         gossip.admit(wanted.newcomer(), wanted.tag());
         listener.installed(record.id(), source);

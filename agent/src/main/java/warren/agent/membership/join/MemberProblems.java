@@ -128,7 +128,7 @@ final class MemberProblems {
                 .of("the secret file that created this cluster still admits nodes")
                 .because("anyone who can read a copy, for example in a VM's user data, can join")
                 .fix(
-                        "rotate the secret on any member, and add further hosts with invitations",
+                        "rotate the secret on an admin, and add further hosts with invitations",
                         "warren secret rotate");
     }
 

@@ -271,7 +271,8 @@ public final class Rejoiner {
                                 node.identity(),
                                 _ -> null,
                                 newerRecord,
-                                this::isAdmin)
+                                this::isAdmin,
+                                null)
                         .join(List.of(address), gossip::recordAbove);
             } catch (JoinDialer.NotJoinedException e) {
                 JoinFailure reason = e.reason();
@@ -315,11 +316,11 @@ public final class Rejoiner {
         owners.forEach(owner -> refusals.refusedAt(owner.id(), address));
     }
 
-    /// The saved seeds, and the addresses of the admins in the given states.
+    /// The saved seeds, and the addresses of the members in the given states.
     private Set<HostPort> seeds(Predicate<MemberState> states) {
         Set<HostPort> seeds = new LinkedHashSet<>(node.settings().seeds());
         gossip.view().members().stream()
-                .filter(member -> states.test(member.state()) && !member.record().isWorker())
+                .filter(member -> states.test(member.state()))
                 .forEach(member -> seeds.addAll(addresses(member.record())));
         return seeds;
     }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.map;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.address.AddressOwners;
@@ -24,10 +26,17 @@ final class ClaimIndex {
     /// @param claims from which the prefixes were derived
     /// @param blocks the IPv4 prefixes that the node owns, in order
     /// @param bothFamilies the same, each followed by its IPv6 prefix
-    record Prefixes(List<Claim> claims, List<IpPrefix> blocks, List<IpPrefix> bothFamilies) {}
+    /// @param allowed the same, but a worker's omit the single addresses of admins. Those would
+    ///     otherwise fall to the worker whenever the tunnel lacks the admin's peer
+    record Prefixes(
+            List<Claim> claims,
+            List<IpPrefix> blocks,
+            List<IpPrefix> bothFamilies,
+            List<IpPrefix> allowed) {}
 
     private final ClusterId cluster;
     private final AddressOwners owners;
+    private final NavigableSet<IpAddress> adminSingles = new TreeSet<>();
     private final Map<NodeId, Prefixes> byNode = new HashMap<>();
 
     ClaimIndex(ClusterDescriptor descriptor, MembersView view) {
@@ -40,6 +49,13 @@ final class ClaimIndex {
                         own.isWorker(),
                         claims(own),
                         view.members());
+        if (view.members().stream().anyMatch(it -> it.record().isWorker())) {
+            Stream.concat(Stream.of(own), view.listed().stream().map(Member::record))
+                    .filter(it -> !it.isWorker())
+                    .flatMap(it -> owned(it).stream())
+                    .filter(IpPrefix::isSingle)
+                    .forEach(it -> adminSingles.add(it.address()));
+        }
         for (Member member : view.members()) {
             byNode.put(member.id(), derive(member.record()));
         }
@@ -81,18 +97,34 @@ final class ClaimIndex {
     }
 
     private Prefixes derive(NodeRecord record) {
-        List<IpPrefix> blocks = new ArrayList<>();
-        for (Claim claim : claims(record)) {
-            if (record.id().equals(owners.holder(claim.prefix()))) {
-                blocks.add(claim.prefix());
+        List<IpPrefix> blocks = owned(record);
+        List<IpPrefix> both = bothFamilies(blocks);
+        List<IpPrefix> rest = blocks;
+        if (record.isWorker()) {
+            for (IpPrefix block : blocks) {
+                for (IpAddress single : adminSingles.tailSet(block.address())) {
+                    if (!block.contains(single)) {
+                        break;
+                    }
+                    rest = IpPrefix.without(rest, single);
+                }
             }
         }
-        blocks.sort(null);
-        List<IpPrefix> both = new ArrayList<>();
-        for (IpPrefix block : blocks) {
-            both.add(block);
-            both.add(NodeAddress.container(cluster, block));
-        }
-        return new Prefixes(claims(record), List.copyOf(blocks), List.copyOf(both));
+        return new Prefixes(
+                claims(record), blocks, both, rest.equals(blocks) ? both : bothFamilies(rest));
+    }
+
+    private List<IpPrefix> owned(NodeRecord record) {
+        return claims(record).stream()
+                .map(Claim::prefix)
+                .filter(it -> record.id().equals(owners.holder(it)))
+                .sorted()
+                .toList();
+    }
+
+    private List<IpPrefix> bothFamilies(List<IpPrefix> blocks) {
+        return blocks.stream()
+                .flatMap(it -> Stream.of(it, NodeAddress.container(cluster, it)))
+                .toList();
     }
 }

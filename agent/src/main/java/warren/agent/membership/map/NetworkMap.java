@@ -39,6 +39,7 @@ public final class NetworkMap {
             Map<NodeId, Member> byId,
             List<Member> peers,
             List<Member> tunnelPeers,
+            boolean hasWorkers,
             ClaimIndex claims) {}
 
     private final ClusterDescriptor cluster;
@@ -82,6 +83,7 @@ public final class NetworkMap {
                 all.stream().collect(Collectors.toUnmodifiableMap(Member::id, it -> it)),
                 view.listed(),
                 all.stream().filter(it -> it.state() != MemberState.LEFT).toList(),
+                all.stream().anyMatch(it -> it.record().isWorker()),
                 claims);
     }
 
@@ -121,6 +123,12 @@ public final class NetworkMap {
         return member != null && member.address().equals(address) ? member : null;
     }
 
+    /// The record of [#memberAt].
+    public @Nullable NodeRecord recordAt(IpAddress address) {
+        Member member = memberAt(address);
+        return member == null ? null : member.record();
+    }
+
     /// Another node's name, or its ID if it is unknown.
     public String name(NodeId id) {
         Member member = member(id);
@@ -136,6 +144,19 @@ public final class NetworkMap {
     /// reconnect.
     public List<Member> tunnelPeers() {
         return index.tunnelPeers;
+    }
+
+    /// Whether any other node, in any state, is a worker.
+    public boolean hasWorkers() {
+        return index.hasWorkers;
+    }
+
+    /// Whether this node, or another node in any state, is a worker.
+    public boolean isWorker(NodeId node) {
+        Member member = member(node);
+        return member == null
+                ? node.equals(own().id()) && own().isWorker()
+                : member.record().isWorker();
     }
 
     /// The node to which packets for a container address of either family go; null if there is
@@ -192,7 +213,7 @@ public final class NetworkMap {
 
     /// The node's allowed IPs in WireGuard.
     public List<IpPrefix> allowedIps(NodeRecord record) {
-        List<IpPrefix> all = new ArrayList<>(overlayPrefixes(record));
+        List<IpPrefix> all = new ArrayList<>(index.claims.prefixes(record).allowed());
         all.add(IpPrefix.of(NodeAddress.of(cluster.id(), record.id())));
         return all;
     }

@@ -13,6 +13,7 @@ import warren.agent.machine.host.PingSocket;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.policy.WorkerPolicy;
 import warren.control.ContainerStatus;
 import warren.control.MalformedJsonException;
 import warren.control.Message;
@@ -45,11 +46,11 @@ final class Echoes implements EchoOutbox {
     /// @param receiver called on any thread
     void start(Receiver receiver) {
         agents.subscribe(
+                it -> DiagnosticDatagram.isResponse(it) ? it : null,
+                _ -> WorkerPolicy.Input.RESPONSE,
                 (_, bytes) -> {
-                    if (DiagnosticDatagram.isResponse(bytes)) {
-                        times.answered(DiagnosticDatagram.number(bytes), host.nanoTime());
-                        receiver.onReply(DiagnosticDatagram.number(bytes), overlayAddresses(bytes));
-                    }
+                    times.answered(DiagnosticDatagram.number(bytes), host.nanoTime());
+                    receiver.onReply(DiagnosticDatagram.number(bytes), overlayAddresses(bytes));
                 });
         try {
             pings =

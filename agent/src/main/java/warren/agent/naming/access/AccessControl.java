@@ -2,10 +2,12 @@
 package warren.agent.naming.access;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -56,7 +58,8 @@ public final class AccessControl {
             List<Restricted> restricted,
             List<NamedAddress> local,
             Map<NodeId, Set<NamedAddress>> remote,
-            List<IpAddress> quarantined) {}
+            List<IpAddress> quarantined,
+            List<IpAddress> openToAdmins) {}
 
     private record Plan(Inputs inputs, RecordedServices services, Admissions result) {}
 
@@ -87,9 +90,14 @@ public final class AccessControl {
                                         && issuer.equals(map.owner(grant.address()))
                                         && map.member(issuer) != null
                                         && !here.addresses().contains(grant.address()));
+        Map<NodeId, Set<NamedAddress>> stale = stale(map);
         List<IpAddress> quarantined =
-                addresses(stale(map)).stream().filter(here.addresses()::contains).toList();
-        var inputs = new Inputs(here.restricted(), here.admitted(), remote, quarantined);
+                addresses(stale).stream().filter(here.addresses()::contains).toList();
+        Set<IpAddress> closed = addresses(ofAdmins(map, stale));
+        List<IpAddress> openToAdmins =
+                quarantined.stream().filter(it -> !closed.contains(it)).toList();
+        var inputs =
+                new Inputs(here.restricted(), here.admitted(), remote, quarantined, openToAdmins);
         if (lastPlan == null
                 || !lastPlan.inputs.equals(inputs)
                 || !lastPlan.services.agreesWith(services)) {
@@ -99,12 +107,13 @@ public final class AccessControl {
                             inputs,
                             recorded,
                             Admissions.of(
-                                    overlay,
-                                    inputs.restricted,
-                                    recorded,
-                                    inputs.local,
-                                    remote,
-                                    quarantined));
+                                            overlay,
+                                            inputs.restricted,
+                                            recorded,
+                                            inputs.local,
+                                            remote,
+                                            quarantined)
+                                    .withOpenToAdmins(openToAdmins));
         }
         return lastPlan.result;
     }
@@ -161,8 +170,14 @@ public final class AccessControl {
     /// Whether the next plan lifts a quarantine, because the tunnel no longer reaches the node that
     /// holds the stale grant.
     public boolean mayEndQuarantine() {
-        List<IpAddress> quarantined = inForce.filters().quarantined();
-        return !quarantined.isEmpty() && !addresses(stale(loadedMap())).containsAll(quarantined);
+        List<IpAddress> closed = new ArrayList<>(inForce.filters().quarantined());
+        if (closed.isEmpty()) {
+            return false;
+        }
+        Map<NodeId, Set<NamedAddress>> stale = stale(loadedMap());
+        closed.removeAll(inForce.openToAdmins());
+        return !addresses(stale).containsAll(inForce.openToAdmins())
+                || !addresses(ofAdmins(loadedMap(), stale)).containsAll(closed);
     }
 
     boolean isRouted() {
@@ -192,6 +207,13 @@ public final class AccessControl {
                                 || (routed == null
                                         ? map.member(id) != null
                                         : isListed(routed, id)));
+    }
+
+    private static Map<NodeId, Set<NamedAddress>> ofAdmins(
+            NetworkMap map, Map<NodeId, Set<NamedAddress>> grants) {
+        Map<NodeId, Set<NamedAddress>> rest = new TreeMap<>(grants);
+        rest.keySet().removeIf(map::isWorker);
+        return rest;
     }
 
     private static MemberState state(NetworkMap map, NodeId id) {
@@ -225,7 +247,7 @@ public final class AccessControl {
             return null;
         }
         List<String> own = names == null ? List.of() : ClientNames.of(names);
-        for (var holder : stale(map, Set.of()).entrySet()) {
+        for (var holder : ofAdmins(map, stale(map, Set.of())).entrySet()) {
             for (NamedAddress grant : holder.getValue()) {
                 if (grant.address().equals(address) && !own.contains(grant.name())) {
                     return AccessFindings.stillGranted(grant, map.name(holder.getKey()));

@@ -101,17 +101,19 @@ final class AccessFindings {
     private static Diagnosis quarantined(NetworkMap map, NamedAddress grant, NodeId holder) {
         Container container = map.container(grant.address());
         String name = container == null ? grant.address().toString() : container.title();
-        return quarantined(name, grant, map.name(holder));
+        return quarantined(
+                name, grant, map.name(holder), map.isWorker(holder) ? "workers" : "other nodes");
     }
 
-    static Diagnosis quarantined(String container, NamedAddress grant, String holder) {
+    static Diagnosis quarantined(
+            String container, NamedAddress grant, String holder, String closed) {
         return ProblemCode.ADDRESS_QUARANTINED
-                .of(container + " cannot send to other nodes")
+                .of(container + " cannot send to " + closed)
                 .because(stillGranted(grant, holder).summary())
                 .fix("start or reconnect the agent on " + holder)
                 .fix("give " + container + " another address in the same subnet")
                 .fix(
-                        "if " + holder + " is permanently gone, forget it on any node",
+                        "if " + holder + " is permanently gone, forget it on an admin",
                         "warren forget " + ShellText.quote(holder));
     }
 

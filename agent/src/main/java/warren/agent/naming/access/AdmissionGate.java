@@ -23,6 +23,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.policy.WorkerPolicy;
 import warren.net.IpAddress;
 
 /// Tells the resolver when an access rule is in force for a local container, so that a client that
@@ -76,7 +77,7 @@ public final class AdmissionGate {
         this.map = map;
         this.socket = socket;
         this.inForce = inForce;
-        socket.subscribe(this::receive);
+        socket.subscribe(AdmissionMessage::parse, AdmissionMessage::input, this::receive);
     }
 
     /// Completes once the target's rule admits the client or turns out not to list it, or after a
@@ -165,12 +166,16 @@ public final class AdmissionGate {
     }
 
     /// @param from authenticated by the tunnel
-    private void receive(IpAddress from, byte[] datagram) {
-        switch (AdmissionMessage.parse(datagram)) {
-            case AdmissionMessage.Query query ->
+    private void receive(IpAddress from, AdmissionMessage message) {
+        switch (message) {
+            case AdmissionMessage.Query query -> {
+                Member sender = map.get().memberAt(from);
+                if (sender != null && WorkerPolicy.mayUse(sender.record(), query.target())) {
                     socket.send(
                             from,
                             new AdmissionMessage.Reply(query.number(), isPending(query)).encode());
+                }
+            }
             case AdmissionMessage.Reply reply -> {
                 Wait wait = find(reply.number());
                 if (wait != null) {
@@ -179,7 +184,6 @@ public final class AdmissionGate {
                     update(wait, reply.pending() || quarantined.contains(wait.client));
                 }
             }
-            case null -> {}
         }
     }
 }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.policy.WorkerPolicy;
 import warren.net.IpAddress;
 
 /// A datagram of the [AdmissionGate]. It grants nothing. `docs/internals/protocols.md` has the
@@ -19,6 +20,13 @@ sealed interface AdmissionMessage {
 
     /// @param pending whether the rule lists the client, but the ruleset does not admit it yet
     record Reply(long number, boolean pending) implements AdmissionMessage {}
+
+    default WorkerPolicy.Input input() {
+        return switch (this) {
+            case Query _ -> WorkerPolicy.Input.REQUEST;
+            case Reply _ -> WorkerPolicy.Input.RESPONSE;
+        };
+    }
 
     default byte[] encode() {
         WireWriter out = new WireWriter();

@@ -27,12 +27,16 @@ import warren.net.IpAddress;
 /// @param grants the admitted names on other nodes, by the node that issued their grants
 /// @param overLimit the addresses that are closed because of [RuleCompiler#LIMIT]
 /// @param compiled for each restricted address, one permit for each entry of each of its rules
+/// @param openToAdmins the quarantined addresses whose stale grants only workers hold. A worker may
+///     keep a grant forever, which must not cut a container off from admins
 public record Admissions(
         AccessFilters filters,
         Map<NodeId, Set<NamedAddress>> grants,
         Set<IpAddress> overLimit,
-        Map<IpAddress, Map<AccessRule, List<AccessFilters.Permit>>> compiled) {
-    static final Admissions NONE = new Admissions(AccessFilters.NONE, Map.of(), Set.of(), Map.of());
+        Map<IpAddress, Map<AccessRule, List<AccessFilters.Permit>>> compiled,
+        List<IpAddress> openToAdmins) {
+    static final Admissions NONE =
+            new Admissions(AccessFilters.NONE, Map.of(), Set.of(), Map.of(), List.of());
 
     /// @param local the names on this node that rules mention
     /// @param held the grants that this node holds, by issuer
@@ -66,7 +70,12 @@ public record Admissions(
                 new AccessFilters(targets, here, quarantined, pending, limited),
                 held,
                 compiler.overLimit,
-                compiler.compiled);
+                compiler.compiled,
+                List.of());
+    }
+
+    Admissions withOpenToAdmins(List<IpAddress> addresses) {
+        return new Admissions(filters, grants, overLimit, compiled, addresses);
     }
 
     /// Why a container or device is closed although its rule is valid; null if the rule is in

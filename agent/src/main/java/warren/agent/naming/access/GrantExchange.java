@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.membership.feature.NodeCore;
@@ -19,6 +20,7 @@ import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.policy.WorkerPolicy;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
@@ -83,6 +85,12 @@ public final class GrantExchange {
     private void respond(Member holder, GrantMessage.Request request) {
         try {
             Set<NamedAddress> local = access.localClients(map.get()).names();
+            if (holder.record().isWorker()) {
+                local =
+                        local.stream()
+                                .filter(it -> WorkerPolicy.mayUse(holder.record(), it.address()))
+                                .collect(Collectors.toSet());
+            }
             GrantMessage response = access.issued.respond(holder.id(), request, local);
             socket.send(holder.address(), response.encode());
             surveyDue = true;

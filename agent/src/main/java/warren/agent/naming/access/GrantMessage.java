@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.policy.WorkerPolicy;
 
 /// A datagram between the *holder* of grants, which enforces a rule, and their *issuer*, which owns
 /// the addresses. `docs/internals/protocols.md` has the layout. Immutable.
@@ -26,6 +27,13 @@ public sealed interface GrantMessage {
 
     /// Asks for a request, because an address has lost its granted name.
     record Recall() implements GrantMessage {}
+
+    default WorkerPolicy.Input input() {
+        return switch (this) {
+            case Request _ -> WorkerPolicy.Input.REQUEST;
+            case Granted _, Retry _, Recall _ -> WorkerPolicy.Input.RESPONSE;
+        };
+    }
 
     default byte[] encode() {
         WireWriter out = new WireWriter();

@@ -18,6 +18,7 @@ import warren.agent.naming.names.Rank;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.policy.WorkerPolicy;
 import warren.net.IpAddress;
 
 /// Finds the shared containers among the names that the nodes publish. Only the names of a node
@@ -65,7 +66,10 @@ final class Announcements {
                 new ArrayList<>(List.of(new Source(map.own().name(), Rank.READY, local(map))));
         Map<NodeId, Parsed> next = new HashMap<>();
         for (Member peer : map.peers()) {
-            List<NamedAddress> published = names.getOrDefault(peer.id(), List.of());
+            List<NamedAddress> published =
+                    WorkerPolicy.mayShare(peer.record())
+                            ? names.getOrDefault(peer.id(), List.of())
+                            : List.of();
             Parsed known = parsed.get(peer.id());
             List<Announced> containers =
                     known != null && known.published.equals(published)

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Share;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
+import warren.cluster.policy.WorkerPolicy;
 
 /// The datagrams with which a node fetches a description from the container's node.
 ///
@@ -16,6 +17,13 @@ import warren.cluster.node.WireWriter;
 public sealed interface DescriptionMessage {
     /// With all headers, a piece fits the smallest MTU of the tunnel.
     int PIECE_BYTES = 1024;
+
+    default WorkerPolicy.Input input() {
+        return switch (this) {
+            case Request _ -> WorkerPolicy.Input.REQUEST;
+            case Piece _ -> WorkerPolicy.Input.RESPONSE;
+        };
+    }
 
     byte[] encode();
 

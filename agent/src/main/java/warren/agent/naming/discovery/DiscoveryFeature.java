@@ -16,6 +16,8 @@ import warren.agent.membership.feature.Registry;
 import warren.agent.membership.map.NetworkMap;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.policy.WorkerPolicy;
 import warren.control.Routes;
 import warren.control.SharedContainer;
 import warren.net.IpAddress;
@@ -33,7 +35,8 @@ public final class DiscoveryFeature implements Feature, AutoCloseable {
         this.core = core;
         List<String> networks = core.config().get(Settings.DISCOVERY);
         this.loop = networks.isEmpty() ? null : new DiscoveryLoop(core, networks, own);
-        core.socket().subscribe(this::receive);
+        core.socket()
+                .subscribe(DescriptionMessage::parse, DescriptionMessage::input, this::receive);
     }
 
     public OwnDescriptions own() {
@@ -60,22 +63,26 @@ public final class DiscoveryFeature implements Feature, AutoCloseable {
         }
     }
 
-    private void receive(IpAddress from, byte[] datagram) {
-        DescriptionMessage message = DescriptionMessage.parse(datagram);
-        if (message == null || !isMember(from)) {
+    private void receive(IpAddress from, DescriptionMessage message) {
+        Member sender = core.map().get().memberAt(from);
+        if (sender == null || !sender.state().isListed()) {
             return;
         }
         if (message instanceof DescriptionMessage.Request request) {
-            Optional.ofNullable(own.answer(request))
+            Optional.ofNullable(mayRead(sender.record(), request.id()) ? own.answer(request) : null)
                     .ifPresent(piece -> core.socket().send(from, piece.encode()));
         } else if (message instanceof DescriptionMessage.Piece piece && loop != null) {
             loop.receive(NodeId.of(from), piece);
         }
     }
 
-    private boolean isMember(IpAddress address) {
-        Member member = core.map().get().memberAt(address);
-        return member != null && member.state().isListed();
+    /// A worker reads only the labels of containers on its networks.
+    private boolean mayRead(NodeRecord sender, String shortId) {
+        return !sender.isWorker()
+                || core.map().get().local().containers().stream()
+                        .filter(it -> WorkerPolicy.mayUse(sender, it.address()))
+                        .flatMap(it -> it.names().availability().shares().stream())
+                        .anyMatch(it -> it.id().equals(shortId));
     }
 
     private List<SharedContainer> shared() {

@@ -57,7 +57,7 @@ final class DiscoveryProblems {
                         "on this node, find out why " + node + " is unreachable",
                         "warren why " + ShellText.quote(node))
                 .fix(
-                        "if " + node + " is gone for good, run this on any node",
+                        "if " + node + " is gone for good, run this on an admin",
                         "warren forget " + ShellText.quote(node));
     }
 }

@@ -58,6 +58,7 @@ final class Arbiter {
     static final int MAX_REMEMBERED = 16;
 
     private final NodeId self;
+    private final boolean isWorker;
     private final InstantSource clock;
 
     /// In the order in which the sets last ran.
@@ -69,14 +70,15 @@ final class Arbiter {
     /// The slots of each name, for the claims of this node's own sets.
     private final Map<String, Set<Slot>> byName = new HashMap<>();
 
-    Arbiter(NodeId self, InstantSource clock, List<OwnName> saved) {
+    Arbiter(NodeId self, boolean isWorker, InstantSource clock, List<OwnName> saved) {
+        this.isWorker = isWorker;
         this.self = self;
         this.clock = clock;
         saved.forEach(this::put);
     }
 
     Arbiter(Arbiter original) {
-        this(original.self, original.clock, original.names());
+        this(original.self, original.isWorker, original.clock, original.names());
     }
 
     List<OwnName> names() {
@@ -155,7 +157,8 @@ final class Arbiter {
     private boolean hasPlaceToReturnTo(OwnName name, ClusterClaims cluster) {
         NameClaim place = name.place();
         return place != null
-                && !contest(name.slot(), cluster).isBeaten(new Contest.Entry(self, place));
+                && !contest(name.slot(), cluster)
+                        .isBeaten(new Contest.Entry(self, isWorker, place));
     }
 
     /// Whether a running set counts as new for a name that it has had before.
@@ -242,7 +245,7 @@ final class Arbiter {
         if (claim == null || claim.isLive()) {
             return false;
         }
-        var released = new Contest.Entry(self, claim);
+        var released = new Contest.Entry(self, isWorker, claim);
         Slot slot = name.slot();
         return contest(slot, cluster).isBeaten(released)
                 || Stream.concat(
@@ -261,7 +264,7 @@ final class Arbiter {
         if (claim == null || !claim.isLive()) {
             return;
         }
-        var own = new Contest.Entry(self, claim);
+        var own = new Contest.Entry(self, isWorker, claim);
         Contest others = contest(name.slot(), cluster);
         if (others.isBeaten(own)) {
             names.put(name.slot(), name.with(null));
@@ -275,11 +278,14 @@ final class Arbiter {
         OwnName known = names.get(slot);
         NameClaim previous = known == null ? null : known.claim();
         Contest others = contest(slot, cluster);
+        if (!isWorker && previous != null && previous.isLive()) {
+            others = others.withoutWorkers(); // a worker may keep publishing a claim that has lost
+        }
         // A released claim of this set stops the former holders, which have yet to withdraw.
         Contest all =
                 previous == null || previous.isLive()
                         ? others
-                        : others.with(new Contest.Entry(self, previous));
+                        : others.with(new Contest.Entry(self, isWorker, previous));
         NameClaim place = known == null ? null : known.place();
         ServiceId scope = place == null ? candidate.service() : place.scope();
         boolean isSeparate = place != null && place.isSeparate();
@@ -318,8 +324,13 @@ final class Arbiter {
         OwnName own = names.get(slot);
         long highest =
                 Stream.of(
-                                contest(slot, cluster).entries().stream().map(Contest.Entry::claim),
-                                cluster.ofForgotten(slot.name(), slot.network()).stream()
+                                Stream.concat(
+                                                contest(slot, cluster).entries().stream(),
+                                                cluster
+                                                        .ofForgotten(slot.name(), slot.network())
+                                                        .stream())
+                                        // A worker could use up the priorities.
+                                        .filter(it -> isWorker || !it.isWorker())
                                         .map(Contest.Entry::claim),
                                 Stream.ofNullable(own == null ? null : own.claim()))
                         .flatMap(it -> it)
@@ -334,7 +345,7 @@ final class Arbiter {
         for (Slot other : byName.getOrDefault(slot.name(), Set.of())) {
             NameClaim claim = Objects.requireNonNull(names.get(other)).claim();
             if (claim != null && other.network() == slot.network() && !other.equals(slot)) {
-                all.add(new Contest.Entry(self, claim));
+                all.add(new Contest.Entry(self, isWorker, claim));
             }
         }
         return new Contest(all);

@@ -10,8 +10,12 @@ import warren.cluster.node.NodeId;
 /// All claims to one name on one network. Every node draws the same conclusions from the same
 /// claims. Immutable.
 public record Contest(List<Entry> entries) {
-    public record Entry(NodeId node, NameClaim claim) {
+    public record Entry(NodeId node, boolean isWorker, NameClaim claim) {
+        /// A worker never displaces an admin's container, whatever its priority.
         boolean outranks(Entry other) {
+            if (isWorker != other.isWorker && (isWorker ? other : this).claim.isLive()) {
+                return !isWorker;
+            }
             int byPriority = Long.compare(claim.priority(), other.claim.priority());
             return byPriority > 0
                     || (byPriority == 0 && !claim.isInherited() && node.compareTo(other.node) < 0);
@@ -31,6 +35,10 @@ public record Contest(List<Entry> entries) {
         return new Contest(Stream.concat(entries.stream(), Stream.of(added)).toList());
     }
 
+    Contest withoutWorkers() {
+        return new Contest(entries.stream().filter(it -> !it.isWorker).toList());
+    }
+
     boolean isBeaten(Entry entry) {
         return entries.stream().anyMatch(it -> it.competesWith(entry) && it.outranks(entry));
     }
@@ -38,6 +46,11 @@ public record Contest(List<Entry> entries) {
     /// The claims that hold the name, for all clients or for one project.
     public List<Entry> holders() {
         return entries.stream().filter(it -> it.claim.isLive() && !isBeaten(it)).toList();
+    }
+
+    /// Whether a container on an admin holds the name, which no worker's container may then share.
+    public boolean isHeldByAdmin() {
+        return holders().stream().anyMatch(it -> !it.isWorker);
     }
 
     /// The holders that keep a set with this scope from the name.

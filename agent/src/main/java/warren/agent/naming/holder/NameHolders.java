@@ -71,7 +71,8 @@ public final class NameHolders {
                         _ -> true,
                         _ -> new byte[0]);
         // Without the file, each set counts as new, and so yields to any holder.
-        this.arbiter = new Arbiter(core.self(), host, file.loadOrEmpty());
+        this.arbiter =
+                new Arbiter(core.self(), core.saved().own().isWorker(), host, file.loadOrEmpty());
         this.formerHolders = new FormerHolders(host, core.cluster().id());
         this.mayPublish = waitedSinceBoot.loadOrEmpty();
         this.startNanos = host.nanoTime();

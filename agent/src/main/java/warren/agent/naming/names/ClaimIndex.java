@@ -17,12 +17,12 @@ final class ClaimIndex {
     /// By [NameClaim#key].
     private final Map<String, List<Contest.Entry>> entries = new HashMap<>();
 
-    void add(NodeId node, List<NamedAddress> published) {
+    void add(NodeId node, boolean isWorker, List<NamedAddress> published) {
         claimsIn(published)
                 .forEach(
                         it ->
                                 entries.computeIfAbsent(it.key(), _ -> new ArrayList<>(1))
-                                        .add(new Contest.Entry(node, it)));
+                                        .add(new Contest.Entry(node, isWorker, it)));
     }
 
     void remove(NodeId node, List<NamedAddress> published) {

@@ -44,4 +44,8 @@ final class DeviceMarker {
         }
         return devices;
     }
+
+    static boolean isMarker(String name) {
+        return name.endsWith(SUFFIX);
+    }
 }

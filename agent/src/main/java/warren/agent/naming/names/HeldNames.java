@@ -109,6 +109,16 @@ final class HeldNames {
             throw report.nothingToPromote(wanted).refusal();
         }
         List<Succession> steps = holders.planPromotion(set, request, claims);
+        if (map.get().own().isWorker()
+                && steps.stream()
+                        .flatMap(it -> it.displaced().stream())
+                        .anyMatch(it -> !it.isWorker())) {
+            throw Diagnosis.of(
+                            "this node is a worker, and a container on an admin holds the name "
+                                    + wanted)
+                    .fix("remove that container first")
+                    .refusal();
+        }
         Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));
         holders.promote(steps, claims);
         return result;

@@ -37,7 +37,12 @@ record KnownClaims(NameTable table, NetworkMap map, Map<NodeId, List<NamedAddres
                                                 it ->
                                                         it.key().equals(key)
                                                                 && it.network() == network)
-                                        .map(it -> new Contest.Entry(member.id(), it)))
+                                        .map(
+                                                it ->
+                                                        new Contest.Entry(
+                                                                member.id(),
+                                                                member.record().isWorker(),
+                                                                it)))
                 .toList();
     }
 

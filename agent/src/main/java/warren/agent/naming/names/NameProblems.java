@@ -56,4 +56,18 @@ final class NameProblems {
                                 .formatted(ClusterNames.LIMIT))
                 .fix("use fewer or shorter names and aliases on the nodes with the most");
     }
+
+    /// @param names not empty
+    static Diagnosis hidden(String worker, List<String> names) {
+        return ProblemCode.NAME_HIDDEN
+                .of("other nodes ignore the name " + NameList.of(names, 3) + " on " + worker)
+                .because(
+                        worker
+                                + " is a worker, and only the names in its invitation count for DNS and access rules")
+                .fix("give the container a name or alias that `warren peers` lists for " + worker)
+                .fix(
+                        "to change that list, evict "
+                                + worker
+                                + " and invite it again with `--worker --names`");
+    }
 }

@@ -33,6 +33,10 @@ public final class NamePublisher implements Feature {
     private final LiveMap map;
     private final NameReplica gossip;
     private final NameTable table;
+
+    /// Guarded by `table`.
+    private final WorkerNames workers = new WorkerNames();
+
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile LocalNames local = LocalNames.NONE;
 
@@ -93,9 +97,11 @@ public final class NamePublisher implements Feature {
 
     private KnownClaims claims() {
         synchronized (table) { // so that older inputs never replace newer ones
-            Map<NodeId, List<NamedAddress>> others = gossip.all();
+            Map<NodeId, List<NamedAddress>> published = gossip.all();
+            List<NamedAddress> own = local.published();
             NetworkMap now = map.get();
-            table.update(now, local.published(), others);
+            Map<NodeId, List<NamedAddress>> others = workers.visible(now, own, published);
+            table.update(now, own, others);
             return new KnownClaims(table, now, others);
         }
     }

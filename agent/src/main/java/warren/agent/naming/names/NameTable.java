@@ -24,6 +24,7 @@ import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.WorkerLimits;
 import warren.control.ClusterContainer;
 import warren.net.IpAddress;
 
@@ -107,7 +108,7 @@ final class NameTable {
         remove(id);
         NodeNames node = new NodeNames(id, published);
         nodes.put(id, node);
-        claims.add(id, published);
+        claims.add(id, map.isWorker(id), published);
         for (NamedAddress name : published) {
             String key = name.name();
             if (ShareMarker.isMarker(key) || NameClaim.isMarker(key)) {
@@ -275,7 +276,15 @@ final class NameTable {
 
     synchronized boolean hasRule(IpAddress address) {
         return entries(NameEncoding.PROTECTED).stream()
-                .anyMatch(it -> it.address().equals(address));
+                .anyMatch(it -> it.address().equals(address) && counts(it, _ -> true));
+    }
+
+    /// Whether the name has the form that the owner of the address, a worker, may give to devices.
+    synchronized boolean isDeviceOfWorker(String name, IpAddress address) {
+        NodeId owner = map.owner(address);
+        Member member = owner == null ? null : map.member(owner);
+        WorkerLimits limits = member == null ? null : member.record().content().limits();
+        return limits != null && limits.isDevice(name) && !limits.names().contains(name);
     }
 
     synchronized boolean hasIpv6(IpAddress address) {
@@ -351,9 +360,9 @@ final class NameTable {
 
     /// Whether any node has a container of this Compose project. Visits all names.
     synchronized boolean hasProject(String project) {
-        String prefix = ServiceId.hash(project) + "-";
+
         return Stream.concat(index.keySet().stream(), departedServices().stream())
-                .anyMatch(it -> it.startsWith(prefix) && ServiceMarker.isReservation(it));
+                .anyMatch(ServiceMarker.reservesIn(project));
     }
 
     /// Whether a running container on a node has the name.

@@ -4,6 +4,7 @@ package warren.agent.naming.names;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,12 @@ final class ServiceMarker {
     /// @param service see [ServiceId#hashed]
     static String reservation(ServiceId service) {
         return text(service) + RESERVATION;
+    }
+
+    /// Matches the reservations of a Compose project's services.
+    static Predicate<String> reservesIn(String project) {
+        String prefix = ServiceId.hash(project) + "-";
+        return it -> it.startsWith(prefix) && isReservation(it);
     }
 
     static boolean isReservation(String name) {

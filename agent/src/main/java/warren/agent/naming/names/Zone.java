@@ -139,6 +139,9 @@ final class Zone {
             return null;
         }
         List<IpAddress> found = scope.find(table, name, !dotted, Selection.BEST_AND_PEERS);
+        if (dotted) { // with `--devices cloud`, a worker could otherwise answer for example.cloud
+            found = found.stream().filter(it -> !table.isDeviceOfWorker(name, it)).toList();
+        }
         return found.isEmpty()
                 ? null
                 : respond(query, table, found, ipv6 == Ipv6Answers.ON && scope.hasIpv6());

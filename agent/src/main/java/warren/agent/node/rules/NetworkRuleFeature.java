@@ -188,7 +188,7 @@ public record NetworkRuleFeature(
                 .because("version 0.3.0 cannot enforce these rules")
                 .fix("upgrade Warren there")
                 .fix(
-                        "if a node is permanently gone, forget it on any node",
+                        "if a node is permanently gone, forget it on an admin",
                         "warren forget " + ShellText.quote(nodes.getFirst()));
     }
 }

@@ -27,10 +27,10 @@ import warren.net.IpAddress;
 public record JoinCause(List<FailedDial> dials, Credential credential) {
 
     private static final Remedy NEW_INVITATION =
-            Remedy.of("join with a new invitation from `warren invite` on a member");
+            Remedy.of("join with a new invitation from `warren invite` on an admin");
     private static final Remedy OTHER_MEMBER =
             Remedy.of(
-                    "if this host can reach another member, create an invitation there",
+                    "if this host can reach another admin, create an invitation there",
                     "warren invite");
     private static final Remedy CHECK_MEMBER =
             Remedy.of("look for a problem on the member", "warren status");
@@ -63,7 +63,7 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
                     Remedy.of(
                             "use the same file as `warren init --secret-file` did on the first host"),
                     Remedy.of(
-                            "if the cluster has rotated its secret, join with an invitation from `warren invite` on a member"));
+                            "if the cluster has rotated its secret, join with an invitation from `warren invite` on an admin"));
 
     /// @param own this host's underlay addresses
     public static RefusedException explain(

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -184,13 +183,17 @@ public final class NodeMaker {
     }
 
     /// @param limits null for an admin
-    /// @param issuer of an invitation; the only node that a new worker believes
+    /// @param invitation its issuer is the only node that a new worker believes
     private record Credentials(
             ClusterId cluster,
             EpochSecret secret,
             JoinSeeds seeds,
             @Nullable WorkerLimits limits,
-            @Nullable IdentityKey issuer) {
+            @Nullable Invitation invitation) {
+        boolean isIssuer(IdentityKey node) {
+            return invitation != null && invitation.issuer().equals(node);
+        }
+
         Credentials(ClusterId cluster, ClusterSecret secret, JoinSeeds seeds) {
             this(cluster, secret, seeds, null, null);
         }
@@ -234,7 +237,7 @@ public final class NodeMaker {
                 redeemed.secret(),
                 seeds.startingWith(redeemed.at()),
                 redeemed.limits(),
-                invitation.issuer());
+                invitation);
     }
 
     private JoinSeeds seeds(
@@ -295,7 +298,8 @@ public final class NodeMaker {
                         identity,
                         objection,
                         null,
-                        it -> Objects.equals(it, credentials.issuer))
+                        credentials::isIssuer,
+                        credentials.invitation)
                 .joinPatiently(credentials.seeds.addresses(), record::above);
     }
 
@@ -328,7 +332,7 @@ public final class NodeMaker {
         } catch (IllegalArgumentException e) {
             throw RefusedException.of(
                     String.valueOf(e.getMessage()),
-                    "run `warren invite` or `warren token` on a member");
+                    "run `warren invite` or `warren token` on an admin");
         }
     }
 

@@ -46,7 +46,8 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
             List<HostPort> seeds,
             @Nullable WebSocketUrl entryPoint,
             @Nullable NodeId issuer,
-            boolean dialed) {}
+            boolean dialed,
+            boolean isForWorker) {}
 
     /// Returns false if the request is for another cluster. Unless `ifNeeded`, it also does for a
     /// token that leads to no missing peer.
@@ -59,6 +60,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
         if (target == null) {
             return false;
         }
+        requireRole(target);
         settings.requireTimeout(forgetAfter);
         JoinSeeds seeds = seeds(request, kind, target);
         NodeId issuer = target.issuer();
@@ -72,6 +74,29 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
             withInvitation(request, seeds, issuer);
         }
         return true;
+    }
+
+    /// Otherwise an operator would take an admin for a worker, or leave an admin's credential on
+    /// one.
+    private void requireRole(Target target) throws RefusedException {
+        boolean isWorker = core.saved().own().isWorker();
+        if (target.isForWorker() && !isWorker) {
+            throw Diagnosis.of(
+                            "this node is an admin, and an invitation does not change a member's role")
+                    .fix(
+                            "to make it a worker, evict it on another admin, run `warren leave --force` here, and join with a new invitation")
+                    .refusal();
+        }
+        if (isWorker && !target.isForWorker()) {
+            throw Diagnosis.of(
+                            "this node is a worker, and was given a credential that admits admins")
+                    .fix(
+                            target.issuer() == null
+                                    ? "run `warren secret rotate` on an admin"
+                                    : "run `warren invite revoke ID` on the admin that issued it")
+                    .fix("reconnect with an invitation from `warren invite --worker`")
+                    .refusal();
+        }
     }
 
     /// The addresses of other members at which this node may reconnect.
@@ -162,19 +187,24 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
         return switch (kind) {
             case SECRET_FILE ->
                     SecretFile.hasCreated(text, own)
-                            ? new Target(List.of(), null, null, false)
+                            ? new Target(List.of(), null, null, false, false)
                             : null;
             case INVITATION -> {
                 Invitation it = Redeemer.parse(text);
                 yield it.cluster().equals(own)
-                        ? new Target(it.seeds(), it.entryPoint(), it.issuer().id(), it.isDialed())
+                        ? new Target(
+                                it.seeds(),
+                                it.entryPoint(),
+                                it.issuer().id(),
+                                it.isDialed(),
+                                it.isForWorker())
                         : null;
             }
             case TOKEN -> {
                 JoinToken token = NodeMaker.token(text);
                 token.secret().destroy();
                 yield token.cluster().equals(own)
-                        ? new Target(token.seeds(), null, null, false)
+                        ? new Target(token.seeds(), null, null, false, false)
                         : null;
             }
         };

@@ -51,7 +51,10 @@ record FastPathPlan(int tunnel, Map<String, Port> ports, Map<NodeId, Destination
     Map<IpPrefix, Destination> destinations(NetworkMap map) {
         Map<IpPrefix, Destination> all = new HashMap<>();
         for (Member peer : map.peers()) {
-            Destination destination = tunnel == 0 ? new Destination.Normal() : remote(map, peer);
+            // Only the ruleset keeps workers from exposed machines.
+            boolean isFiltered = peer.record().isWorker() && !map.local().exposed().isEmpty();
+            Destination destination =
+                    tunnel == 0 || isFiltered ? new Destination.Normal() : remote(map, peer);
             map.blocks(peer.record()).forEach(block -> all.put(block, destination));
         }
         map.blocks(map.own()).forEach(block -> all.put(block, new Destination.Normal()));

@@ -27,6 +27,8 @@ import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.names.Names;
 import warren.agent.reconcile.gateway.DeviceRequests.Grant;
 import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.WorkerLimits;
 import warren.control.ClusterContainer;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
@@ -89,7 +91,7 @@ public record DeviceFeature(
     private synchronized NewDevice add(LimitedDeviceRequest limited) throws IOException {
         DeviceRequest request = limited.device();
         core.rejoiner().requireMember();
-        String name = DeviceRequests.name(request);
+        String name = newName(request);
         Duration ttl = DeviceRequests.ttl(request);
         if (!request.noDns() && core.filter().missing().contains(NftFeature.MASQUERADE)) {
             throw RefusedException.of(
@@ -119,7 +121,7 @@ public record DeviceFeature(
     private synchronized Outcome<NewDevice> addIfNeeded(LimitedDeviceRequest limited)
             throws IOException {
         DeviceRequest request = limited.device();
-        List<Device> existing = find(DeviceRequests.name(request));
+        List<Device> existing = find(newName(request));
         if (existing.isEmpty()) {
             return Outcome.changed(add(limited));
         }
@@ -130,8 +132,30 @@ public record DeviceFeature(
                 describe(existing.getFirst(), null, grant, gatewayKey(), endpoint, request));
     }
 
+    private String newName(DeviceRequest request) throws RefusedException {
+        WorkerLimits limits = core.saved().own().content().limits();
+        if (limits != null && limits.devices() == null) {
+            throw Diagnosis.of("this node is a worker, and its invitation allows no devices")
+                    .fix("run this command on an admin")
+                    .refusal();
+        }
+        String name = qualified(DeviceRequests.name(request));
+        if (name.length() > NamedAddress.MAX_LENGTH) {
+            throw RefusedException.of(name + " is too long for a name", "choose a shorter one");
+        }
+        return name;
+    }
+
+    /// On a worker, the device `laptop` is named `laptop.NODE`.
+    private String qualified(String name) {
+        WorkerLimits limits = core.saved().own().content().limits();
+        return limits == null || limits.devices() == null || name.contains(".")
+                ? name
+                : name + "." + limits.devices();
+    }
+
     private List<Device> find(String name) throws IOException {
-        return reconciler.call(() -> gateway.devices.find(name));
+        return reconciler.call(() -> gateway.devices.find(qualified(name)));
     }
 
     private PublicKey gatewayKey() throws IOException {
@@ -281,7 +305,7 @@ public record DeviceFeature(
 
     /// The device has no access when this returns.
     private synchronized DeviceStatus remove(DeviceRef request) throws IOException {
-        DeviceStatus removed = disconnect(request.name());
+        DeviceStatus removed = disconnect(qualified(request.name()));
         requireRemovalsDone();
         return removed;
     }

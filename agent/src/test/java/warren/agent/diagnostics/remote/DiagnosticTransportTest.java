@@ -20,11 +20,15 @@ import warren.agent.machine.host.GossipSocket;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
 import warren.agent.machine.host.Stubs;
+import warren.cluster.node.NodeRecord;
+import warren.cluster.node.Nodes;
 import warren.control.MemberQuestion;
 import warren.net.IpAddress;
 
 /// The limits on concurrent requests, on a host whose threads run only when the test runs them.
 class DiagnosticTransportTest {
+    private static final NodeRecord MEMBER = Nodes.record(Nodes.identity(1), "a", 1);
+
     private static final byte[] WHY =
             new MemberQuestion(MemberQuestion.Ask.WHY, "", "b", null).json();
 
@@ -45,7 +49,7 @@ class DiagnosticTransportTest {
     @BeforeEach
     void openTransport() throws IOException {
         Host host = Stubs.of(Host.class, (_, method, args) -> callHost(method.getName(), args));
-        var socket = new AgentSocket(host, IpAddress.parse("fd00::100"));
+        var socket = new AgentSocket(host, IpAddress.parse("fd00::100"), _ -> MEMBER);
         var _ = new DiagnosticTransport(host, socket, (_, request) -> request);
         bind.run(0);
     }

@@ -93,6 +93,7 @@ public final class StatusSamples {
                 TrustMismatches.overlayTrusted(IpAddress.parse("10.100.0.1")),
                 TrustMismatches.blocked("host-b"),
                 VersionReport.tooOld("host-b", "0.2.0"),
+                VersionReport.lacksWorkers("host-b"),
                 VersionReport.unreadable("gossip datagrams", "host-b", "host-b"));
     }
 

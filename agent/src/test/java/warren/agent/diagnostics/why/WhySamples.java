@@ -90,6 +90,8 @@ public final class WhySamples {
                 outOfReach(new Target("db", "host-b", null, IpAddress.parse("10.100.0.2"), false)),
                 outOfReach(new Target("host-b", "host-b", null, null, true)),
                 HostPortProblems.closedToContainers("host-b", port).on("host-b"),
+                HostPortProblems.closedToWorkers("host-b", "vps", port).on("host-b"),
+                HostPortProblems.machineClosedToWorkers("nas", "vps").on("host-b"),
                 HostPortProblems.closedToNodes(
                                 "host-b", IpAddress.parse("fd11:0:7::2"), port, false)
                         .on("host-b"),

@@ -25,7 +25,8 @@ public final class Rulesets {
         ISOLATION,
         SERVED,
         DEVICES,
-        ACCESS
+        ACCESS,
+        WORKERS
     }
 
     private static final HostPorts NONE_SERVED = new HostPorts(List.of(), List.of(), 51820, 51821);
@@ -84,7 +85,16 @@ public final class Rulesets {
                                 block("fd22::a64:400/122", "fd22::/48"),
                                 block("10.100.200.0/29", "10.100.200.0/24")),
                         isolation.all()),
-                FailClosedMarks.ALL);
+                FailClosedMarks.ALL,
+                used.contains(Use.WORKERS)
+                        ? new WorkerRules(
+                                prefixes(
+                                        "10.100.8.0/26",
+                                        "10.100.9.3/32",
+                                        "fd22::a64:800/122",
+                                        "fd11:0:7::1/128"),
+                                List.of(IpAddress.parse("10.100.4.7")))
+                        : WorkerRules.NONE);
     }
 
     private static UnusedAddresses.Block block(String prefix, String network) {
@@ -337,7 +347,8 @@ public final class Rulesets {
                 FULL.forwarders(),
                 access,
                 FULL.unused(),
-                FULL.marks());
+                FULL.marks(),
+                WorkerRules.NONE);
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
@@ -355,7 +366,8 @@ public final class Rulesets {
                 List.of(),
                 AccessFilters.NONE,
                 UnusedAddresses.NONE,
-                FailClosedMarks.NONE);
+                FailClosedMarks.NONE,
+                WorkerRules.NONE);
     }
 
     static <T> List<Set<T>> subsets(T[] all) {

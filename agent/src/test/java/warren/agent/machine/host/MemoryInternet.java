@@ -24,6 +24,7 @@ import warren.net.PeerConfig;
 import warren.net.PublicKey;
 import warren.net.port.Loopback;
 import warren.tunnel.relay.RelayOptions;
+import warren.tunnel.relay.RotatedKeys;
 import warren.websocket.ProcessSettings;
 
 /// Replaces the LAN of a [MemoryNetwork] with NATs, relays and WebSocket connections. Relays and
@@ -166,8 +167,15 @@ public final class MemoryInternet {
             return null;
         }
         try {
-            return Files.readAllLines(directory.resolve("members")).stream()
-                    .filter(line -> line.startsWith(member.toBase64()))
+            List<String> lines = Files.readAllLines(directory.resolve("members"));
+            PublicKey listed =
+                    RotatedKeys.parse(lines).entrySet().stream()
+                            .filter(it -> it.getValue().contains(member))
+                            .map(Map.Entry::getKey)
+                            .findFirst()
+                            .orElse(member);
+            return lines.stream()
+                    .filter(line -> line.startsWith(listed.toBase64()))
                     .map(line -> line.split("[ :]", -1))
                     .map(it -> Endpoint.of(IpAddress.parse(it[1]), Integer.parseInt(it[2])))
                     .findFirst()

@@ -14,7 +14,8 @@ final class MemoryJoin implements JoinConnection {
     private final JoinHandler handler;
     private final IpAddress source;
     private final boolean losesWelcome;
-    private final JoinResponder responder;
+    private final @Nullable JoinRelay relay;
+    private final @Nullable JoinResponder responder;
     private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
 
     /// @param losesWelcome whether the response to an admitted node is lost
@@ -22,12 +23,20 @@ final class MemoryJoin implements JoinConnection {
         this.handler = handler;
         this.source = source;
         this.losesWelcome = losesWelcome;
-        this.responder = handler.responder();
+        this.relay = handler.relay();
+        this.responder = relay == null ? handler.responder() : null;
+        if (responder != null) {
+            responder.connectedFrom(source);
+        }
     }
 
     @Override
     public void write(byte[] bytes) throws IOException {
-        follow(responder.onBytes(bytes).iterator());
+        if (relay == null) {
+            follow(responder.onBytes(bytes).iterator());
+        } else {
+            var _ = relay.onBytes(bytes, answer);
+        }
     }
 
     private void follow(Iterator<JoinAction> steps) throws IOException {
@@ -54,7 +63,11 @@ final class MemoryJoin implements JoinConnection {
     }
 
     @Override
-    public void close() {
-        responder.close();
+    public void close() throws IOException {
+        if (relay == null) {
+            responder.close();
+        } else {
+            relay.close();
+        }
     }
 }

@@ -27,6 +27,7 @@ import warren.agent.machine.firewall.FailClosedMarks;
 import warren.agent.machine.firewall.HostPorts;
 import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.machine.firewall.UnusedAddresses;
+import warren.agent.machine.firewall.WorkerRules;
 import warren.agent.machine.kernel.Forwarding;
 import warren.cluster.probe.Probe;
 import warren.lab.Lan;
@@ -88,7 +89,8 @@ class ProbeSocketTest {
                         List.of(),
                         AccessFilters.NONE,
                         UnusedAddresses.NONE,
-                        FailClosedMarks.NONE);
+                        FailClosedMarks.NONE,
+                        WorkerRules.NONE);
         machine.runWithInput(rules.text(Set.of()), "nft", "-f", "-").orFail();
         return socket;
     }

@@ -62,7 +62,7 @@ class KeyChangeTest {
                         TestNodes.CLUSTER,
                         files,
                         500,
-                        new AgentSocket(host, host.address()),
+                        new AgentSocket(host, host.address(), _ -> null),
                         new NoWebSockets(),
                         new KeyNotices(Identity.generate(random), random, _ -> {}, () -> {}),
                         new SignsOfLife(_ -> {}, _ -> {}),

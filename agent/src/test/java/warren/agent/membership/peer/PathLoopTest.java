@@ -80,7 +80,7 @@ class PathLoopTest {
                         TestNodes.CLUSTER,
                         directory,
                         500,
-                        new AgentSocket(node, node.address()),
+                        new AgentSocket(node, node.address(), _ -> null),
                         new NoWebSockets(),
                         new KeyNotices(
                                 Identity.generate(node.random()), node.random(), _ -> {}, () -> {}),

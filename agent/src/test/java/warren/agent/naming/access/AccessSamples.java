@@ -22,7 +22,10 @@ public final class AccessSamples {
         String refusal = AccessFindings.refusal(Set.of(web), targets);
         return List.of(
                 AccessFindings.quarantined(
-                        "job", new NamedAddress("web", IpAddress.parse("10.100.0.2")), "host-b"),
+                        "job",
+                        new NamedAddress("web", IpAddress.parse("10.100.0.2")),
+                        "host-b",
+                        "other nodes"),
                 AccessFindings.unconfirmed(refusal, "host-b"),
                 AccessFindings.namesNode(node, targets),
                 AccessFindings.tooManyGrants(List.of("host-b")),

@@ -9,6 +9,7 @@ import warren.agent.machine.host.AgentSocket;
 import warren.agent.node.MessageKinds;
 import warren.cluster.node.ExtremeValues;
 import warren.cluster.node.NamedAddress;
+import warren.cluster.policy.WorkerPolicy;
 import warren.net.IpAddress;
 
 /// A malicious member's grant and admission messages to one victim, as holder and as issuer.
@@ -38,6 +39,8 @@ public final class ExtremeGrants {
         kinds.expect(GrantMessage.class);
         kinds.expect(AdmissionMessage.class);
         socket.subscribe(
+                it -> it,
+                _ -> WorkerPolicy.Input.RESPONSE,
                 (from, datagram) -> {
                     if (from.equals(victim)) {
                         receive(datagram);

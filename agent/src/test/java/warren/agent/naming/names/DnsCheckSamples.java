@@ -14,6 +14,7 @@ public final class DnsCheckSamples {
                 NameProblems.devicesUnserved("cannot listen on port 53"),
                 NameProblems.sharedWithDevice("laptop"),
                 NameProblems.sharedWithMachine("nas"),
+                NameProblems.hidden("vps", List.of("db")),
                 NameProblems.tooMany(12),
                 NameProblems.tooManyInCluster(List.of("host-b")),
                 DnsCheck.notListening("cannot set up DNS in container web: Address already in use"),

@@ -64,7 +64,7 @@ final class ReplacedServerTest {
         System.out.printf(
                 "traffic returned after %.1f s%n", (System.nanoTime() - startNanos) / 1e9);
 
-        server.warren("forget", "old").orFail();
+        a.warren("forget", "old").orFail();
         List.of(a, b, server).forEach(WarrenNode::awaitHealthy);
 
         List.of(a, b, server).forEach(node -> node.stopAgent("TERM"));

@@ -2,6 +2,7 @@
 package warren.systemtest.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -147,6 +148,10 @@ final class AnsibleExampleTest {
                 "it reaches the container",
                 _ -> first.machine().succeeds("ping", "-c1", "-W1", web));
         assertEquals(List.of(), changed(playbook()));
+        assertNull(first.ask(AgentCalls::status).node().worker());
+        assertNotNull(nodes.get("host-c").ask(AgentCalls::status).node().worker());
+        assertFails(
+                "is an admin, but warren_worker is true", playbook("-e", "{warren_worker: true}"));
 
         first.warren("leave").orFail();
         assertFails("not an endpoint", playbook("-e", "{warren_options: [--endpoint, 'a b']}"));

@@ -51,4 +51,26 @@ public final class HostPortProblems {
         return "add %d to `%s` in %s on %s, and then restart the agent"
                 .formatted(ports.first(), setting, AgentConfig.FILE, node);
     }
+
+    public static Diagnosis closedToWorkers(String node, String worker, Ports ports) {
+        return closed(ports)
+                .because(
+                        worker
+                                + " is a worker, which reaches only ping and Warren's own ports on other hosts")
+                .fix(
+                        "offer the port by name on "
+                                + node
+                                + " with `warren expose add`, and list the client in `--allow`");
+    }
+
+    public static Diagnosis machineClosedToWorkers(String machine, String worker) {
+        return ProblemCode.ACCESS_DENIED
+                .of("the exposed machine " + machine + " refuses the worker " + worker)
+                .because(
+                        "a worker reaches an exposed machine only if the machine's rule names the client, and `*` does not count")
+                .fix(
+                        "on an admin, list the client's name with `warren access set "
+                                + machine
+                                + "`");
+    }
 }

@@ -21,6 +21,7 @@ import warren.agent.naming.names.Names;
 import warren.agent.reconcile.expose.ExposeProblems;
 import warren.agent.reconcile.expose.TargetProbe;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.control.Diagnosis;
 import warren.control.PortReport;
 import warren.net.IpAddress;
@@ -50,6 +51,11 @@ public record PortInspector(
                 source == null
                         ? now.own().id().equals(request.node())
                         : source.equals(hostAddress) || source.equals(now.ipv4(target));
+        NodeId from = source == null ? request.node() : now.owner(source);
+        String worker =
+                from != null && !from.equals(now.own().id()) && now.isWorker(from)
+                        ? now.name(from)
+                        : null;
         CheckResult rule = CheckResult.passed(ABOUT, "no access rule applies");
         List<Ports> admitted = List.of(Ports.ALL);
         Restricted restricted = now.restricted(target);
@@ -57,6 +63,12 @@ public record PortInspector(
             RuleInspector inspector = rules();
             admitted = inspector.admittedPorts(restricted, source);
             rule = inspector.check(restricted, sender, source, ports);
+        } else if (worker != null
+                && toHost
+                && ports.first() != 0
+                && !hostPorts.isOwnPort(
+                        ports.first(), ports.protocols().contains(Ports.Protocol.TCP))) {
+            rule = CheckResult.failed(ABOUT, HostPortProblems.closedToWorkers(here, worker, ports));
         } else if (!exempt && toHost && ports.first() != 0 && !isServed(target, ports)) {
             rule =
                     CheckResult.failed(
@@ -71,6 +83,14 @@ public record PortInspector(
         }
         boolean admitsPing = admitted.stream().anyMatch(Ports.PING::overlaps);
         ExposedMachine exposed = container == null ? null : now.local().machineBehind(container);
+        if (worker != null
+                && exposed != null
+                && !rule.isBad()
+                && !rules().listsClient(restricted, source, ports)) {
+            rule =
+                    CheckResult.failed(
+                            ABOUT, HostPortProblems.machineClosedToWorkers(exposed.name(), worker));
+        }
         Integer substitute = null;
         if (ports.first() == 0 && exposed != null) { // its namespace answers pings itself
             substitute = firstTcpPort(Ports.common(exposed.ports(), admitted));

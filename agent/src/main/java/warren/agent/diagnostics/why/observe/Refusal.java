@@ -128,7 +128,7 @@ public record Refusal(
                         : applied.name();
         String rule = closed ? entry : applied.rule().compactText() + "," + entry;
         return denied.fix(
-                condition + "admit the client without a restart, on any node",
+                condition + "admit the client without a restart, on an admin",
                 "warren access set %s %s --network %s"
                         .formatted(ShellText.quote(subject), ShellText.quote(rule), network));
     }

@@ -42,6 +42,22 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
         return common;
     }
 
+    /// Whether a rule of the target admits the client by name, and not only by `*`.
+    boolean listsClient(@Nullable Restricted target, @Nullable IpAddress source, Ports ports) {
+        return target != null
+                && target.protection().rules().stream()
+                        .flatMap(
+                                it ->
+                                        admissions
+                                                .admitting(target.address(), it.rule(), source)
+                                                .stream())
+                        .anyMatch(
+                                it ->
+                                        !it.isForAnyone()
+                                                && (ports.first() == 0
+                                                        || it.ports().overlaps(ports)));
+    }
+
     /// Reports the first rule that refuses the client.
     ///
     /// @param source null for a node

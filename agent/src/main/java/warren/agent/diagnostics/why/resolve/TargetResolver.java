@@ -269,6 +269,10 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
     }
 
     public RefusedException notFound(String wanted) {
+        Diagnosis hidden = names.hidden(wanted);
+        if (hidden != null) {
+            return hidden.refusal();
+        }
         NetworkMap now = map.get();
         List<String> unreachable =
                 now.peers().stream()

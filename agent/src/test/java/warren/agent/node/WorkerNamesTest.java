@@ -1,0 +1,295 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.node.Workers.assertRefused;
+import static warren.agent.node.Workers.rights;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.machine.container.ServiceId;
+import warren.agent.naming.holder.NameClaim;
+import warren.agent.node.Agents.Agent;
+import warren.cluster.node.FastCurves;
+import warren.cluster.node.NamedAddress;
+import warren.control.AccessRequest;
+import warren.control.DeviceRef;
+import warren.control.DeviceRequest;
+import warren.control.Diagnosis;
+import warren.control.NetworkRequest;
+import warren.control.Routes;
+import warren.control.WorkerRights;
+import warren.net.IpAddress;
+
+/// What other nodes accept of a worker's names. The worker may use `proxy` and `cache`.
+@ExtendWith(FastCurves.class)
+final class WorkerNamesTest {
+    @AutoClose private DockerHosts hosts;
+    private DockerHost admin;
+    private DockerHost worker;
+
+    @BeforeEach
+    void start(@TempDir(factory = Agents.InMemory.class) Path directory) throws IOException {
+        hosts = new DockerHosts(directory, 1);
+        admin = hosts.all.getFirst();
+        worker = add("vps", rights("proxy", "cache"));
+    }
+
+    private DockerHost add(String name, WorkerRights rights) throws IOException {
+        Agent agent = Workers.add(hosts.agents, name, admin.agent, rights);
+        hosts.pass(10);
+        hosts.all.add(new DockerHost(agent));
+        hosts.pass(1);
+        return hosts.all.getLast();
+    }
+
+    private IpAddress run(DockerHost host, String name, String... aliases) throws IOException {
+        host.docker.run(name, Map.of(), List.of(aliases), null);
+        hosts.pass(3);
+        return host.docker.address(name);
+    }
+
+    /// Publishes names as a modified agent would, and stops the real agent from correcting them.
+    private void forge(IpAddress address, String... names) throws IOException {
+        worker.agent
+                .components()
+                .gossip
+                .names()
+                .publish(List.of(names).stream().map(it -> new NamedAddress(it, address)).toList());
+        hosts.agents.pass(Duration.ofMillis(500));
+        assertEquals(
+                names.length,
+                admin.agent
+                        .components()
+                        .gossip
+                        .names()
+                        .all()
+                        .get(worker.agent.saved().own().id())
+                        .size());
+    }
+
+    @Test
+    void onlyListedNamesResolveOnOtherNodes() throws IOException {
+        DockerHost runner = add("runner", rights());
+        IpAddress db = run(admin, "db");
+        IpAddress impostor = run(worker, "db", "proxy", "x".repeat(70));
+
+        for (DockerHost other : List.of(admin, runner)) {
+            assertEquals(Set.of(db), other.resolve("db"));
+            assertEquals(Set.of(impostor), other.resolve("proxy"));
+            assertEquals(Set.of(), other.resolve("vps"), "a worker chooses its node name");
+        }
+    }
+
+    @Test
+    void aRuleAdmitsOnlyListedNames() throws IOException {
+        IpAddress db = run(admin, "db");
+        IpAddress web = run(admin, "web");
+        IpAddress proxy = run(worker, "proxy");
+        run(worker, "web");
+        worker.up("shop-web-1", false);
+        admin.agent
+                .daemon()
+                .call(Routes.SET_ACCESS, new AccessRequest("db", "web,web.shop,vps,proxy", null));
+        hosts.pass(3);
+
+        assertEquals(Set.of(web, proxy), admin.admitted(db));
+    }
+
+    @Test
+    void statusAndWhyExplainAHiddenName() throws IOException {
+        run(admin, "app");
+        IpAddress blog = run(worker, "blog");
+        run(worker, "edge", "proxy");
+
+        assertEquals(Set.of(blog), worker.resolve("blog"));
+        assertEquals(
+                List.of("other nodes ignore the name blog on vps"),
+                worker.problems(ProblemCode.NAME_HIDDEN).stream().map(Diagnosis::summary).toList());
+        String why = admin.why("app", "blog");
+        assertTrue(why.contains("other nodes ignore the name blog on vps"), why);
+        assertEquals(
+                List.of("app", "blog", "edge"),
+                admin.agent.daemon().call(Routes.CONTAINERS).stream()
+                        .map(it -> it.name())
+                        .sorted()
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"db", "cache"})
+    void noClaimDisplacesAnAdminsContainer(String name) throws IOException {
+        IpAddress holder = admin.runWithData(name);
+        IpAddress own = run(worker, "proxy");
+        var claim =
+                new NameClaim(
+                        NameClaim.key(name),
+                        0,
+                        ServiceId.NONE,
+                        NameClaim.Kind.ALL,
+                        1L << 34,
+                        false);
+        forge(own, name, claim.encode());
+        admin.docker.pass(Duration.ofSeconds(1));
+
+        assertEquals(Set.of(holder), admin.resolve(name));
+        forge(own, name);
+        assertEquals(Set.of(holder), admin.resolve(name));
+    }
+
+    @Test
+    void noClaimDisplacesAContainerFromBeforeTheUpgradeWhenItIsRecreated() throws IOException {
+        admin.runWithData("cache");
+        hosts.pass(3);
+        hosts.upgrade(admin);
+        var claim =
+                new NameClaim(
+                        NameClaim.key("cache"),
+                        0,
+                        ServiceId.NONE,
+                        NameClaim.Kind.ALL,
+                        1L << 34,
+                        false);
+        forge(run(worker, "proxy"), "cache", claim.encode());
+
+        admin.docker.remove("cache");
+        IpAddress recreated = admin.runWithData("cache");
+        admin.docker.pass(Duration.ofSeconds(1));
+        assertEquals(Set.of(recreated), admin.resolve("cache"));
+    }
+
+    @Test
+    void aClaimBlocksNoUnlistedName() throws IOException {
+        worker.runWithData("db");
+        hosts.pass(3);
+        IpAddress db = admin.runWithData("db");
+        hosts.pass(3);
+
+        assertEquals(Set.of(db), admin.resolve("db"));
+        assertEquals(List.of(), admin.problems(ProblemCode.NAME_WITHHELD));
+    }
+
+    @Test
+    void onlyAnAdminTakesAListedNameFromTheOtherRole() throws IOException {
+        IpAddress first = worker.runWithData("cache");
+        hosts.pass(3);
+        IpAddress second = admin.runWithData("cache");
+        hosts.pass(3);
+        assertEquals(Set.of(first), admin.resolve("cache"));
+
+        admin.promote("cache");
+        hosts.pass(3);
+        assertRefused("a container on an admin holds the name", () -> worker.promote("cache"));
+        assertEquals(Set.of(second), admin.resolve("cache"));
+        assertEquals(Set.of(second), worker.resolve("cache"));
+    }
+
+    @Test
+    void aWorkerJoinsNoComposeProject() throws IOException {
+        IpAddress db = run(admin, "db");
+        IpAddress cache = admin.up("shop-cache-1", false);
+        worker.up("shop-cache-2", false);
+        hosts.pass(3);
+        admin.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest("db", "cache.shop", null));
+        hosts.pass(3);
+
+        assertEquals(Set.of(cache), admin.admitted(db));
+    }
+
+    @Test
+    void labelsCountOnlyFromAWorkerThatMayShare() throws IOException {
+        DockerHost sharing = add("edge", new WorkerRights(List.of(), List.of(), true, null));
+        for (DockerHost host : List.of(worker, sharing)) {
+            WorkerAgentsTest.share(host.agent);
+        }
+        hosts.agents.pass(Duration.ofSeconds(5));
+
+        assertEquals(
+                List.of(sharing.agent.container().toString()),
+                admin.agent.daemon().call(Routes.SHARED).stream().map(it -> it.address()).toList());
+    }
+
+    @Test
+    void devicesNeedTheRightAndEndWithTheGatewaysName() throws IOException {
+        var laptop = new DeviceRequest("laptop", null, null, null, false, null);
+        assertRefused(
+                "its invitation allows no devices",
+                () -> worker.agent.daemon().call(Routes.ADD_DEVICE, laptop));
+        Agent gateway = add("gate", new WorkerRights(List.of(), List.of(), false, "gate")).agent;
+        var device = gateway.daemon().call(Routes.ADD_DEVICE, laptop).device();
+        gateway.restart();
+        hosts.agents.pass(Duration.ofSeconds(5));
+
+        assertEquals("laptop.gate", device.name());
+        assertEquals(Set.of(IpAddress.parse(device.address())), admin.resolve("laptop.gate"));
+        assertEquals(Set.of(), admin.resolve("laptop"));
+        assertEquals(device.address(), admin.agent.resolve("laptop.gate.warren.internal"));
+        assertNotEquals(
+                device.address(), admin.agent.resolve("laptop.gate"), "may be a public name");
+        assertRefused(
+                "the names of the devices of gate end with .gate",
+                () ->
+                        admin.agent
+                                .daemon()
+                                .call(
+                                        Routes.CREATE_NETWORK,
+                                        new NetworkRequest("Gate", null, false)));
+        IpAddress db = run(admin, "db");
+        admin.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest("db", "laptop.gate", null));
+        assertEquals(Set.of(IpAddress.parse(device.address())), admin.admitted(db));
+        assertTrue(
+                admin.agent.daemon().call(Routes.ALL_DEVICES).jsonText().contains("laptop.gate"));
+
+        IpAddress web = admin.up("gate-web-1", false);
+        gateway.daemon()
+                .call(Routes.ADD_DEVICE, new DeviceRequest("web", null, null, null, false, null));
+        hosts.pass(3);
+        admin.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest("db", "web.gate", null));
+        hosts.pass(3);
+        assertEquals(
+                Set.of(web), admin.admitted(db), "the name now means a service of the project");
+
+        forge(run(worker, "proxy"), "phone.gate", "phone.vps");
+        assertEquals(Set.of(), admin.resolve("phone.gate"));
+        assertEquals(Set.of(), admin.resolve("phone.vps"));
+        assertEquals(
+                "laptop.gate",
+                gateway.daemon().call(Routes.REMOVE_DEVICE, new DeviceRef("laptop")).name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"warren", "backend", "shop", "a.b", "all"})
+    void noDeviceCanPoseAsAMemberOfANetworkOrProject(String suffix) throws IOException {
+        admin.agent
+                .daemon()
+                .call(Routes.CREATE_NETWORK, new NetworkRequest("backend", null, false));
+        admin.up("shop-web-1", false);
+        hosts.pass(1);
+        assertRefused(
+                "the names of devices cannot end with",
+                () ->
+                        Workers.invite(
+                                admin.agent,
+                                new WorkerRights(List.of(), List.of(), false, suffix)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*", "web*", "rule.w.invalid", ""})
+    void anInvitationListsOnlyWholeNames(String name) {
+        assertRefused("invalid name in --names", () -> Workers.invite(admin.agent, rights(name)));
+    }
+}
