@@ -39,7 +39,7 @@ final class InviteCommand {
                     "NAME",
                     "a network that the worker may use; repeatable (default: warren)");
     private static final Option NAMES =
-            Option.repeatable(
+            Option.valued(
                     "--names",
                     "NAME,...",
                     "the container names that the worker may use (default: none)");
@@ -124,7 +124,7 @@ final class InviteCommand {
             var rights =
                     new WorkerRights(
                             split(arguments.values(NETWORK)),
-                            split(arguments.values(NAMES)),
+                            split(Stream.ofNullable(arguments.value(NAMES)).toList()),
                             arguments.has(SHARE),
                             arguments.value(DEVICES));
             return console.agent()

@@ -30,7 +30,7 @@ final class CommandsTest {
             "dGhpcyBpcyBub3QgYSByZWFsIHRva2VuIGJ1dCBhcyBsb25nIGFzIG9uZQ";
     private static final String MEMBERSHIP =
             """
-            {"cluster":"c0ffee","network":"10.100.0.0/16","name":"alpha","id":"a1b2c3d4e5f6","address":"fd00::1","alreadyMember":false,"peersUnreached":false}""";
+            {"cluster":"c0ffee","network":"10.100.0.0/16","name":"alpha","id":"a1b2c3d4e5f6","address":"fd00::1","alreadyMember":false,"peersUnreached":false,"worker":null}""";
 
     @TempDir Path directory;
     private FakeAgent agent;
@@ -167,6 +167,7 @@ final class CommandsTest {
         assertEquals(
                 """
                 node     alpha (a1b2c3d4e5f6)
+                role     admin
                 cluster  c0ffee
                 network  10.100.0.0/16
                 address  fd00::1

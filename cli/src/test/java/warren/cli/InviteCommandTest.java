@@ -51,7 +51,7 @@ final class InviteCommandTest extends FakeAgentFixture {
                 "warren5.x\n",
                 run(
                         Exit.DONE,
-                        "invite --worker --network ci --names a,b, --names c --share --devices vps"));
+                        "invite --worker --network ci --names a,b,,c --share --devices vps"));
         assertTrue(
                 agent.requests()
                         .getLast()

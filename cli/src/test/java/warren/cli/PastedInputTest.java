@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.control.JoinRequest;
 import warren.control.Message;
 import warren.control.NewInvitation;
+import warren.control.WorkerRights;
 
 final class PastedInputTest {
     @TempDir Path directory;
@@ -57,13 +58,18 @@ final class PastedInputTest {
                     200,
                     new NewInvitation(token, "0a1b2c3d", "2030-01-02T03:04:05Z", 1, List.of(), null)
                             .jsonText());
+            var rights =
+                    new WorkerRights(List.of("warren"), List.of("warren2.example"), true, "vps");
+            agent.answer(
+                    "/v1/invitations/worker",
+                    200,
+                    new NewInvitation(
+                                    token, "0a1b2c3d", "2030-01-02T03:04:05Z", 1, List.of(), rights)
+                            .jsonText());
             agent.answer("/v1/join", 409, "{\"error\":\"no\"}");
-            for (String uses : List.of("1", "20")) {
+            for (String option : List.of("--uses=1", "--uses=20", "--worker")) {
                 assertEquals(
-                        2,
-                        run(InputStream.nullInputStream(), "invite", "--uses", uses)
-                                .lines()
-                                .count());
+                        3, run(InputStream.nullInputStream(), "invite", option).lines().count());
                 var _ = run(new ByteArrayInputStream(screen.toByteArray()), "join", "-");
                 assertTrue(agent.requests().getLast().contains("\"token\":\"" + token + "\""));
             }

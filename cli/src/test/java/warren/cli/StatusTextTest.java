@@ -98,6 +98,7 @@ final class StatusTextTest {
                 problem: the disk is full [disk]
 
                 node        alpha (a1b2c3d4e5f6)
+                role        admin
                 version     0.1.0 (capabilities: name-push, networks)
                 commit      0123456789ab
                 cluster     c0ffee
@@ -171,9 +172,9 @@ final class StatusTextTest {
                                 null));
         assertEquals(
                 """
-                NAME             ID        STATE  PATH    ENDPOINT         HANDSHAKE  RECEIVED   SENT   MTU  VERSION  CAPABILITIES        BLOCKS
-                beta             b1b2c3d4  alive  direct  192.0.2.2:51820        7 s   1.5 MiB  512 B  1420  0.1.0    name-push,networks  10.100.0.0/26
-                gamma-in-berlin  c1b2c3d4  dead   none    -                    never       0 B  148 B  1280  unknown  -                   -
+                NAME             ID        STATE  PATH    ENDPOINT         HANDSHAKE  RECEIVED   SENT   MTU  VERSION  CAPABILITIES        ROLE   BLOCKS
+                beta             b1b2c3d4  alive  direct  192.0.2.2:51820        7 s   1.5 MiB  512 B  1420  0.1.0    name-push,networks  admin  10.100.0.0/26
+                gamma-in-berlin  c1b2c3d4  dead   none    -                    never       0 B  148 B  1280  unknown  -                   admin  -
                 problem: cannot read gossip datagrams sent by beta
                 """,
                 printed(out -> PeersCommand.print(peers, out)));

@@ -71,7 +71,7 @@ class JsonTest {
                         + "\"address\":\"fd00::1\",\"publicKey\":\"a2V5\","
                         + "\"tunnel\":\"userspace\",\"blocks\":[\"10.100.4.0/26\"],"
                         + "\"endpoints\":[\"192.0.2.1:51820\"],"
-                        + "\"version\":null,\"capabilities\":[]},"
+                        + "\"version\":null,\"capabilities\":[],\"worker\":null},"
                         + "\"containers\":[{\"name\":\"c1\",\"address\":\"10.100.0.2\"}],"
                         + "\"problems\":[\"a problem\"],"
                         + "\"secret\":{\"epoch\":2,\"alive\":3,\"ready\":2,"
@@ -98,7 +98,7 @@ class JsonTest {
                         + "\"version\":null,\"capabilities\":[],\"problems\":[],"
                         + "\"pathInfo\":{\"kind\":\"direct\",\"relay\":null,\"peerRole\":null},"
                         + "\"ephemeral\":false,\"forgetAfterSeconds\":null,"
-                        + "\"acceptsWebSocket\":false}]",
+                        + "\"acceptsWebSocket\":false,\"worker\":null}]",
                 Message.jsonText(List.of(PEER)));
     }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 import warren.agent.Agent;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.SavedNode;
@@ -57,7 +58,9 @@ final class FrozenNodeTest {
         agents.pass(Duration.ofSeconds(1));
         Daemon node = agent.daemon();
 
-        assertEquals(reported("/invitations/0"), json(node.call(Routes.INVITATIONS).getFirst()));
+        assertEquals(
+                ((ObjectNode) reported("/invitations/0")).put("worker", false),
+                json(node.call(Routes.INVITATIONS).getFirst()));
         assertEquals(
                 reported("/networks/networks"), json(node.call(Routes.NETWORKS)).get("networks"));
         assertAged("/key/ageSeconds", agent.key().ageSeconds());

@@ -63,7 +63,7 @@ final class RouteJsonTest {
         grantAccess(a);
         removeEverything(a, b);
         useSecretFiles();
-
+        addWorker(a);
         assertEquals(
                 Routes.all().stream()
                         .map(RouteJsonTest::name)
@@ -207,6 +207,19 @@ final class RouteJsonTest {
                 "join/secret",
                 "{'name':'second','token':'%s','via':'" + host + "'}",
                 SECRET);
+    }
+
+    private void addWorker(Agents.Agent a) {
+        String invitation =
+                post(
+                                a,
+                                "invitations/worker",
+                                "{'rights':{'networks':[],'names':['proxy'],'share':false}}")
+                        .path("invitation")
+                        .stringValue();
+        Agents.Agent worker = agents.new Agent("worker");
+        post(worker, "join", "{'name':'worker','token':'%s'}", invitation);
+        get(worker, "token");
     }
 
     private static String id(Agents.Agent agent) {

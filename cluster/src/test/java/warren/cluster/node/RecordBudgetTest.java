@@ -21,7 +21,7 @@ final class RecordBudgetTest {
     @Test
     void fullRecordOmitsVersionThenCapabilities() {
         assertEquals(List.of(), omissions(withRoom(40)));
-        assertEquals(List.of("version"), omissions(withRoom(4)));
+        assertEquals(List.of("version"), omissions(withRoom(5)));
         assertEquals(List.of("capabilities", "version"), omissions(withRoom(0)));
     }
 

@@ -6,9 +6,10 @@ public final class TokenText {
     /// Many times the length of a token with all endpoints of a large node.
     public static final int LIMIT = 64 << 10;
 
-    /// The line that `warren invite` prints on stderr, without its spaces.
+    /// The lines that `warren invite` prints on stderr, without their spaces.
     private static final String NOTICE =
-            "Invitation\\w{1,64}admits\\w{1,16}until[-0-9T:.]{1,40}Z\\.?";
+            "Invitation\\w{1,64}admits\\w{1,16}until[-0-9T:.]{1,40}Z\\.?"
+                    + "((Anadmin|Limits:).{1,2000}?(?=warren\\d\\.[\\w-]{32}|$))?";
 
     private TokenText() {}
 
