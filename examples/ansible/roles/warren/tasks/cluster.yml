@@ -71,8 +71,8 @@
         argv: >-
           {{ ['warren', 'invite', '--ttl', '15m']
              + (['--worker'] if warren_worker | bool else [])
-             + (['--network', warren_worker_networks | join(',')] if warren_worker_networks else [])
-             + (['--names', warren_worker_names | join(',')] if warren_worker_names else [])
+             + (['--network', [warren_worker_networks] | flatten | join(',')] if warren_worker_networks else [])
+             + (['--names', [warren_worker_names] | flatten | join(',')] if warren_worker_names else [])
              + (['--share'] if warren_worker_share | bool else [])
              + (['--dial', warren_dial] if warren_dial else []) }}
       delegate_to: "{{ issuer }}"

@@ -1,3 +1,11 @@
+- name: Make sure that a host cannot override its variables
+  ansible.builtin.assert:
+    that: not lookup('ansible.builtin.config', 'INJECT_FACTS_AS_VARS')
+    fail_msg: >-
+      Set `inject_facts_as_vars = false` under [defaults] in ansible.cfg.
+      Otherwise a hacked worker could have itself invited as an admin.
+    quiet: true
+
 - name: Look for Warren
   ansible.builtin.stat:
     path: /usr/bin/warren

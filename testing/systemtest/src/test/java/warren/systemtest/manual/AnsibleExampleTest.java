@@ -69,6 +69,7 @@ final class AnsibleExampleTest {
     private final Map<String, WarrenNode> nodes = new TreeMap<>();
     private final List<Docker> dockers = new ArrayList<>();
     @TempDir private Path directory;
+    private Path config = EXAMPLE.resolve("ansible.cfg");
 
     @BeforeEach
     void threeHostsWithDocker() throws IOException {
@@ -109,7 +110,13 @@ final class AnsibleExampleTest {
     }
 
     private Command.Result playbook(String... options) {
-        List<String> line = new ArrayList<>(List.of("env", "LC_ALL=C.UTF-8", "HOME=" + directory));
+        List<String> line =
+                new ArrayList<>(
+                        List.of(
+                                "env",
+                                "LC_ALL=C.UTF-8",
+                                "HOME=" + directory,
+                                "ANSIBLE_CONFIG=" + config));
         line.addAll(
                 List.of(
                         Fixtures.path("ansible"),
@@ -133,7 +140,7 @@ final class AnsibleExampleTest {
     }
 
     @Test
-    void buildsAClusterOnceAndRebuildsItsFirstHost() {
+    void buildsAClusterOnceAndRebuildsItsFirstHost() throws IOException {
         playbook("--check").orFail();
         assertFails("no second cluster is created", playbook("--limit", "host-a"));
         WarrenNode first = nodes.get("host-a");
@@ -160,5 +167,8 @@ final class AnsibleExampleTest {
 
         assertFails("tunel", playbook("-e", "{warren_settings: tunel = kernel}"));
         assertEquals("tunnel = userspace", first.machine().sh("cat /etc/warren/agent.conf"));
+
+        config = Files.writeString(directory.resolve("empty.cfg"), "");
+        assertFails("inject_facts_as_vars = false", playbook());
     }
 }
