@@ -79,8 +79,8 @@ final class CancelledInvitations {
                         evidence,
                         List.of(
                                 Remedy.of(
-                                        "if a template or script holds one, replace it with a new invitation from a member",
-                                        "warren invite --uses N --ttl DURATION")));
+                                        "if a template or script holds one, replace it with a new invitation from an admin."
+                                                + " Repeat its options, because an invitation without `--worker` admits admins")));
     }
 
     private static List<String> describe(CancellationReport report) {

@@ -46,10 +46,7 @@ final class InviteCommand {
     private static final Option SHARE =
             Option.flag("--share", "let the labels of the worker's containers configure proxies");
     private static final Option DEVICES =
-            Option.valued(
-                    "--devices",
-                    "NODE",
-                    "let the worker be a gateway, for devices named NAME.NODE");
+            Option.valued("--devices", "SUFFIX", "let the worker add devices, named NAME.SUFFIX");
     private static final List<Option> RIGHTS = List.of(NETWORK, NAMES, SHARE, DEVICES);
 
     static final Subcommand COMMAND =
@@ -72,7 +69,8 @@ final class InviteCommand {
             throw new UsageException("--network, --names, --share and --devices need --worker");
         }
         if (action != null && arguments.has(WORKER)) {
-            throw new UsageException("--worker applies only to a new invitation");
+            throw new UsageException(
+                    "--worker takes no operand; separate names with commas and no spaces");
         }
         switch (action) {
             case null -> create(arguments, console);

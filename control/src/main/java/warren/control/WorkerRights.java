@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param networks by name, or by subnet if a network has no name
 /// @param names the container names that count on other nodes
 /// @param share whether its containers' labels reach proxies
-/// @param devices the `NODE` in its devices' names, `NAME.NODE`; null if it may have no devices
+/// @param devices what its devices' names end with, after a dot; null if it may have no devices
 public record WorkerRights(
         List<String> networks, List<String> names, boolean share, @Nullable String devices)
         implements Message {

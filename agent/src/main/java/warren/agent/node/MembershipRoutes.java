@@ -12,6 +12,7 @@ import warren.agent.base.store.NodeSettings;
 import warren.agent.membership.join.SecretFile;
 import warren.agent.membership.join.SecretFileExpiry;
 import warren.agent.node.setup.Credential;
+import warren.agent.node.setup.JoinCause;
 import warren.agent.node.setup.RepeatedJoin;
 import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.NodeId;
@@ -110,7 +111,11 @@ record MembershipRoutes(Daemon daemon) {
     }
 
     private Outcome<Membership> join(JoinRequest request, boolean ifNeeded) throws IOException {
-        return join(request, Credential.of(request.token()), ifNeeded);
+        try {
+            return join(request, Credential.of(request.token()), ifNeeded);
+        } catch (RefusedException e) {
+            throw JoinCause.keepRole(e, request.token());
+        }
     }
 
     private Outcome<Membership> join(JoinRequest request, Credential kind, boolean ifNeeded)

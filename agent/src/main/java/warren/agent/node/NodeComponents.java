@@ -2,7 +2,6 @@
 package warren.agent.node;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +45,6 @@ import warren.agent.reconcile.expose.ExposeFeature;
 import warren.agent.reconcile.gateway.DeviceFeature;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.ClusterDescriptor;
-import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -133,7 +131,11 @@ final class NodeComponents {
         repeatedJoin = new RepeatedJoin(core, reconciler, new SameSettings(core, overlap));
         joins =
                 new JoinFeature(
-                        core, dataPlane.publisher, new Listener(), repeatedJoin, this::reach);
+                        core,
+                        dataPlane.publisher,
+                        new Listener(),
+                        repeatedJoin,
+                        new DialedWorkers(core.host(), dataPlane.paths, reconciler));
         routes = new RouteHealth(host, cluster, overlap);
         report = new StatusReport(core, dataPlane.paths, secretRotator, reconciler::observePeers);
         var checks = new HostChecks(core, registry, dataPlane.webSockets::entryFailures);
@@ -189,14 +191,6 @@ final class NodeComponents {
     void kernelChanged(NetworkEvent event) {
         routes.kernelChanged();
         reconciler.kernelChanged(event);
-    }
-
-    /// See [InvitationDialer.Workers].
-    private boolean reach(NodeRecord worker, HostPort at) throws IOException {
-        dataPlane.paths.joinedAt(worker.id(), IpAddress.of(InetAddress.getByName(at.host())));
-        reconciler.passNow();
-        reconciler.awaitTunnel(worker);
-        return dataPlane.paths.contact(worker.id()).isConnected(core.host().instant());
     }
 
     private void rejoined(JoinDialer.Welcome welcome) throws IOException {

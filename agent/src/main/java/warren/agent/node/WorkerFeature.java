@@ -4,7 +4,9 @@ package warren.agent.node;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import warren.agent.machine.device.Device;
 import warren.agent.membership.feature.Feature;
 import warren.agent.membership.feature.NodeCore;
@@ -12,6 +14,8 @@ import warren.agent.membership.feature.Registry;
 import warren.agent.membership.invitation.Invitations;
 import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.names.Names;
+import warren.agent.naming.names.WorkerReports;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Capability;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.WorkerLimits;
@@ -40,7 +44,7 @@ record WorkerFeature(NodeCore core, Invitations invitations, NetworkChoice choic
                         new InviteRequest(request.ttlSeconds(), request.uses()),
                         request.dial(),
                         limits)
-                .forWorker(Names.rights(limits, core.gossip().networks().table()));
+                .forWorker(WorkerReports.rights(limits, core.gossip().networks().table()));
     }
 
     /// An older node would never know the worker.
@@ -61,10 +65,17 @@ record WorkerFeature(NodeCore core, Invitations invitations, NetworkChoice choic
 
     private WorkerLimits limits(WorkerRights rights) throws IOException {
         var _ = core.gossip().networks().awaitTable();
+        NetworkTable table = core.gossip().networks().table();
         Set<Integer> networks = new HashSet<>(rights.networks().isEmpty() ? Set.of(0) : Set.of());
         for (String name : rights.networks()) {
             networks.add(choice.parse(name).number());
         }
+        Map<Integer, Integer> networkNames =
+                table.definitions().stream()
+                        .filter(it -> networks.contains(it.subnet()) && table.conflict(it) == null)
+                        .collect(
+                                Collectors.toMap(
+                                        it -> it.subnet(), it -> WorkerLimits.hash(it.name())));
         Set<String> names = new HashSet<>();
         for (String name : rights.names()) {
             names.add(name(name, "--names"));
@@ -72,10 +83,15 @@ record WorkerFeature(NodeCore core, Invitations invitations, NetworkChoice choic
         String devices = rights.devices() == null ? null : gateway(rights.devices());
         try {
             return new WorkerLimits(
-                    core.cluster().network(), networks, names, rights.share(), devices);
+                    core.cluster().network(),
+                    networks,
+                    networkNames,
+                    names,
+                    rights.share(),
+                    devices);
         } catch (IllegalArgumentException e) {
             throw RefusedException.of(
-                    String.valueOf(e.getMessage()), "list fewer names, or give containers aliases");
+                    String.valueOf(e.getMessage()), "list fewer names or networks");
         }
     }
 
@@ -90,8 +106,7 @@ record WorkerFeature(NodeCore core, Invitations invitations, NetworkChoice choic
     }
 
     /// In a rule, `web.backend` also means the container `web` on the network `backend`, and in
-    /// DNS,
-    /// `web.all` means all its replicas.
+    /// DNS, `web.all` means all its replicas.
     private String gateway(String text) throws RefusedException {
         String name = name(text, "--devices");
         if (!Device.isName(name)

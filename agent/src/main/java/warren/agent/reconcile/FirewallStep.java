@@ -155,16 +155,14 @@ public final class FirewallStep {
     }
 
     /// Notes that the tunnel has exactly the peers of this map, and returns whether that changes
-    /// the
-    /// ruleset.
+    /// the ruleset.
     boolean peersUpdated(NetworkMap map) {
         inTunnel = map.hasWorkers() ? map : null;
         return !Objects.equals(admins(map), loadedAdmins);
     }
 
     /// The ruleset changes before the tunnel does. Until then, the tunnel still accepts a worker
-    /// that
-    /// is gone, and a worker's addresses that an admin has just won.
+    /// that is gone, and a worker's addresses that an admin has just won.
     @SuppressWarnings("ReferenceEquality") // a view is replaced when it changes
     private @Nullable List<IpPrefix> admins(NetworkMap map) {
         NetworkMap routed = inTunnel;

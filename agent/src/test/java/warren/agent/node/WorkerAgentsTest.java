@@ -4,6 +4,8 @@ package warren.agent.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,26 +33,32 @@ import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.container.Share;
 import warren.agent.machine.tunnel.KeyOwners;
+import warren.agent.membership.invitation.Invitations;
 import warren.agent.naming.discovery.Descriptions;
 import warren.agent.naming.discovery.EncodedDescription;
 import warren.agent.node.Agents.Agent;
+import warren.cluster.join.InvitationId;
+import warren.cluster.join.Redemption;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
-import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.WorkerLimits;
 import warren.cluster.secret.ClusterSecret;
 import warren.control.AccessRequest;
 import warren.control.Diagnosis;
 import warren.control.InviteRequest;
 import warren.control.JoinRequest;
+import warren.control.LeaveRequest;
 import warren.control.NetworkRequest;
 import warren.control.NewInvitation;
 import warren.control.NodeRequest;
 import warren.control.RefusedException;
+import warren.control.RevokeRequest;
 import warren.control.Routes;
+import warren.control.WorkerRights;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 
@@ -112,8 +120,12 @@ final class WorkerAgentsTest {
     void aWorkerOutsideTheDefaultNetworkAttachesOnlyToItsOwn() throws IOException {
         admin.daemon()
                 .call(Routes.CREATE_NETWORK, new NetworkRequest("ci", "10.100.193.0/24", false));
-        var limits = new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(2), Set.of(), false, null);
-        Agent runner = join("runner", invite(limits));
+        Agent runner =
+                Workers.add(
+                        agents,
+                        "runner",
+                        admin,
+                        new WorkerRights(List.of("ci"), List.of(), false, null));
         runner.restart();
         IpAddress job = IpAddress.parse("10.100.193.9");
         MemoryContainer.start(runner, "job", job, null);
@@ -240,21 +252,66 @@ final class WorkerAgentsTest {
     }
 
     @Test
+    void aRevokedInvitationAdmitsNoWorkerThatHasRedeemedIt() throws IOException {
+        NewInvitation invitation = invite();
+        NodeId holder = Nodes.identity(77).id();
+        Invitations issuer = admin.components().joins.invitations;
+        assertInstanceOf(
+                Redemption.GrantedToWorker.class,
+                issuer.redeem(InvitationId.parse(invitation.id()), holder));
+        assertEquals(Nodes.LIMITS, issuer.invitedAs(holder));
+        admin.daemon().call(Routes.REVOKE_INVITATION, new RevokeRequest(invitation.id()));
+        assertNull(issuer.invitedAs(holder));
+    }
+
+    @Test
+    void anEvictedWorkerDoesNotTakeANewInvitationForSuccess() throws IOException {
+        agents.pass(Duration.ofSeconds(10));
+        admin.daemon().call(Routes.EVICT, new NodeRequest("vps"));
+        Workers.assertRefused("evicted", () -> Workers.join(worker, invite().invitation()));
+    }
+
+    @Test
+    void theAdviceAfterAFailedJoinKeepsTheRole() throws IOException {
+        NewInvitation invitation = invite();
+        admin.daemon().call(Routes.REVOKE_INVITATION, new RevokeRequest(invitation.id()));
+        Workers.assertRefused("`warren invite --worker`", () -> join("late", invitation));
+    }
+
+    @Test
     void aWorkerIgnoresItsTrustSetting() throws IOException {
         worker.configure("trust = 192.168.0.0/16\n");
         agents.attachAll();
         agents.settle();
+        assertEquals(List.of(), worker.components().gossip.view().own().content().trusted());
+        assertEquals(List.of(), worker.daemon().call(Routes.TRUST).subnets());
     }
 
     @Test
-    void aNewNetworkNeverGetsASubnetThatAWorkerMayUse() throws IOException {
+    void aWorkersSubnetNeverBecomesAnotherNetwork() throws IOException {
+        Daemon api = admin.daemon();
+        String subnet = "10.100.200.0/24";
+        api.call(Routes.CREATE_NETWORK, new NetworkRequest("ci", subnet, false));
+        var rights = new WorkerRights(List.of("ci"), List.of(), false, null);
+        String template = Workers.invite(admin, rights).invitation();
+        Agent runner = Workers.add(agents, "runner", admin, rights);
+        var remove = new NetworkRequest("ci", null, false);
+        api.call(Routes.REMOVE_NETWORK, remove);
+        var vault = new NetworkRequest("vault", subnet, false);
         Workers.assertRefused(
-                "is used by a worker",
-                () ->
-                        admin.daemon()
-                                .call(
-                                        Routes.CREATE_NETWORK,
-                                        new NetworkRequest("vault", "10.100.192.0/24", false)));
+                "the worker runner may use that subnet",
+                () -> api.call(Routes.CREATE_NETWORK, vault));
+        assertEquals(
+                subnet,
+                api.call(Routes.CREATE_NETWORK, remove).get().networks().getFirst().subnet());
+
+        api.call(Routes.REMOVE_NETWORK, remove);
+        runner.leave(new LeaveRequest(false));
+        agents.pass(Duration.ofMinutes(10));
+        api.call(Routes.CREATE_NETWORK, vault);
+        Workers.assertRefused(
+                "belongs to another network",
+                () -> Workers.join(agents.new Agent("late"), template));
     }
 
     @Test

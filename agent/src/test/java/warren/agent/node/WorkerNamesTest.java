@@ -10,6 +10,7 @@ import static warren.agent.node.Workers.rights;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,7 @@ import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
 import warren.control.Diagnosis;
 import warren.control.NetworkRequest;
+import warren.control.NodeRequest;
 import warren.control.Routes;
 import warren.control.WorkerRights;
 import warren.net.IpAddress;
@@ -69,7 +71,16 @@ final class WorkerNamesTest {
                 .components()
                 .gossip
                 .names()
-                .publish(List.of(names).stream().map(it -> new NamedAddress(it, address)).toList());
+                .publish(
+                        List.of(names).stream()
+                                .map(
+                                        it ->
+                                                new NamedAddress(
+                                                        it,
+                                                        NameClaim.isMarker(it)
+                                                                ? IpAddress.v4(0)
+                                                                : address))
+                                .toList());
         hosts.agents.pass(Duration.ofMillis(500));
         assertEquals(
                 names.length,
@@ -133,18 +144,20 @@ final class WorkerNamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"db", "cache"})
     void noClaimDisplacesAnAdminsContainer(String name) throws IOException {
-        IpAddress holder = admin.runWithData(name);
+        IpAddress client = admin.up("shop-web-1", false);
+        IpAddress holder = admin.up("blog-" + name + "-1", true);
         IpAddress own = run(worker, "proxy");
         var claim =
                 new NameClaim(
                         NameClaim.key(name),
                         0,
-                        ServiceId.NONE,
+                        ServiceId.hashed("shop", name),
                         NameClaim.Kind.ALL,
                         1L << 34,
                         false);
-        forge(own, name, claim.encode());
+        forge(own, name, "shop-" + name + "-1", claim.encode());
         admin.docker.pass(Duration.ofSeconds(1));
+        assertEquals(Set.of(holder), admin.resolve(client, name));
 
         assertEquals(Set.of(holder), admin.resolve(name));
         forge(own, name);
@@ -173,6 +186,34 @@ final class WorkerNamesTest {
     }
 
     @Test
+    void aClaimWithTheHighestPriorityDoesNotKeepAdminsFromPromoting() throws IOException {
+        DockerHost office = hosts.join("office", admin);
+        admin.runWithData("cache");
+        hosts.pass(3);
+        IpAddress second = office.runWithData("cache");
+        var claim =
+                new NameClaim(
+                        NameClaim.key("cache"),
+                        0,
+                        ServiceId.NONE,
+                        NameClaim.Kind.ALL,
+                        (1L << 35) - 1,
+                        false);
+        forge(run(worker, "proxy"), claim.encode());
+        for (DockerHost next : List.of(office, admin, office)) {
+            next.promote("cache");
+            for (int i = 0; i < 4; i++) {
+                hosts.agents.pass(Duration.ofSeconds(1));
+                admin.docker.pass(Duration.ofSeconds(1));
+                office.docker.pass(Duration.ofSeconds(1));
+            }
+            assertEquals(
+                    Set.of(next == office ? second : admin.docker.address("cache")),
+                    admin.resolve("cache"));
+        }
+    }
+
+    @Test
     void aClaimBlocksNoUnlistedName() throws IOException {
         worker.runWithData("db");
         hosts.pass(3);
@@ -193,13 +234,92 @@ final class WorkerNamesTest {
 
         admin.promote("cache");
         hosts.pass(3);
-        assertRefused("a container on an admin holds the name", () -> worker.promote("cache"));
+        assertRefused(
+                "a container on the admin a holds the name cache", () -> worker.promote("cache"));
         assertEquals(Set.of(second), admin.resolve("cache"));
         assertEquals(Set.of(second), worker.resolve("cache"));
     }
 
     @Test
-    void aWorkerJoinsNoComposeProject() throws IOException {
+    void aWorkerReplacesAnAdminsDataOnlyAfterThatAdminsEviction() throws IOException {
+        DockerHost office = hosts.join("office", admin);
+        office.runWithData("cache");
+        hosts.pass(3);
+        office.powerOff();
+        hosts.pass(30);
+        admin.agent.daemon().call(Routes.FORGET, new NodeRequest("office"));
+        hosts.pass(10);
+        IpAddress standby = worker.runWithData("standby", "cache");
+        hosts.pass(40);
+        assertEquals(Set.of(), admin.resolve("cache"));
+        assertRefused("warren evict", () -> worker.promote("standby"));
+
+        admin.agent
+                .daemon()
+                .call(Routes.EVICT, new NodeRequest(office.agent.saved().own().id().toString()));
+        hosts.pass(20);
+        worker.promote("standby");
+        hosts.pass(3);
+        assertEquals(Set.of(standby), admin.resolve("cache"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnlistedNameKeepsLeadingToTheWorkersOwnData(boolean isAdminFirst) throws IOException {
+        Map<DockerHost, IpAddress> own = new HashMap<>();
+        for (DockerHost host : isAdminFirst ? List.of(admin, worker) : List.of(worker, admin)) {
+            own.put(host, host.runWithData("pg"));
+            hosts.pass(3);
+        }
+        own.forEach((host, address) -> assertEquals(Set.of(address), host.resolve("pg")));
+
+        admin.docker.remove("pg");
+        hosts.pass(3);
+        assertEquals(Set.of(own.get(worker)), worker.resolve("pg"));
+    }
+
+    @Test
+    void aStrayContainerOnAnAdminLeavesAWorkersDatabaseToItsProject() throws IOException {
+        IpAddress client = admin.up("shop-web-1", false);
+        IpAddress holder = worker.up("shop-cache-1", true);
+        hosts.pass(3);
+        admin.up("shop-cache-1", true);
+        hosts.pass(3);
+
+        assertEquals(Set.of(holder), admin.resolve(client, "cache"));
+        assertEquals(
+                List.of(),
+                worker.problems(ProblemCode.NAME_WITHHELD).stream()
+                        .filter(it -> it.summary().contains("on vps"))
+                        .toList());
+    }
+
+    @Test
+    void stagingOnAWorkerGetsNeitherTheRequestsNorTheRightsOfProduction() throws IOException {
+        IpAddress store = admin.up("blog-store-1", false);
+        IpAddress own = admin.up("blog-cache-1", false);
+        IpAddress replica = worker.up("blog-cache-2", false);
+        worker.up("staging-cache-1", false);
+        hosts.pass(3);
+        admin.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest("store", "cache", null));
+        hosts.pass(3);
+
+        assertEquals(Set.of(own, replica), admin.resolve(store, "cache"));
+        assertEquals(Set.of(own, replica), admin.admitted(store));
+    }
+
+    @Test
+    void aWorkerCannotHideAServiceFromAProject() throws IOException {
+        IpAddress client = admin.up("shop-web-1", false);
+        IpAddress shared = admin.up("common-cache-1", false);
+        worker.up("shop-cache-1", false);
+        hosts.pass(3);
+
+        assertTrue(admin.resolve(client, "cache").contains(shared));
+    }
+
+    @Test
+    void aRuleThatNamesAProjectAdmitsNoWorker() throws IOException {
         IpAddress db = run(admin, "db");
         IpAddress cache = admin.up("shop-cache-1", false);
         worker.up("shop-cache-2", false);

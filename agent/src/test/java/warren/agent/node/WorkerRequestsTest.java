@@ -30,6 +30,7 @@ import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.WireWriter;
 import warren.cluster.policy.WorkerPolicy;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
@@ -173,6 +174,36 @@ final class WorkerRequestsTest {
     }
 
     @Test
+    void aWorkerAsksAboutRulesOnlyOnItsNetworks() throws IOException {
+        for (MemoryContainer target : List.of(cache, db)) {
+            // An admission query without names; see protocols.md.
+            byte[] query =
+                    new WireWriter()
+                            .u8(7)
+                            .u64(1)
+                            .put(target.address().toBytes())
+                            .put(new byte[8])
+                            .toBytes();
+            assertEquals(1, send(office, query).size());
+            assertEquals(target.equals(cache) ? 1 : 0, send(worker, query).size());
+        }
+    }
+
+    @Test
+    void aWorkerBlocksTheRemovalOnlyOfItsOwnNetworks() throws IOException {
+        var vault = new NetworkRequest("vault", "10.100.200.0/24", false);
+        home.daemon().call(Routes.CREATE_NETWORK, vault);
+        agents.pass(Duration.ofSeconds(5));
+        var forged = List.of(new NamedAddress("job", IpAddress.parse("10.100.200.9")));
+        worker.components().gossip.names().publish(forged);
+        agents.pass(Duration.ofMillis(500));
+        assertEquals(forged, home.components().gossip.names().all().get(id(worker)));
+        assertEquals(
+                "vault",
+                home.daemon().call(Routes.REMOVE_NETWORK, vault).networks().getFirst().name());
+    }
+
+    @Test
     void aWorkerReadsLabelsOnlyOnItsNetworks() throws IOException {
         Agent other = Workers.add(agents, "vps", home, rights());
         other.components()
@@ -185,6 +216,33 @@ final class WorkerRequestsTest {
 
         assertEquals(1, send(other, request).size());
         assertEquals(0, send(worker, request).size());
+    }
+
+    /// The ruleset changes before the tunnel does.
+    @Test
+    void anAddressCountsAsAnAdminsOnlyOnceTheTunnelRefusesItFromTheWorker() throws IOException {
+        IpAddress disputed = IpAddress.parse("10.100.192.100");
+        agents.cutOff(office);
+        agents.pass(Duration.ofSeconds(30));
+        MemoryContainer.start(worker, "early", disputed, null);
+        agents.pass(Duration.ofSeconds(10));
+        var ofWorker = worker.host().tunnel().publicKey();
+        assertEquals(ofWorker, home.host().tunnel().route(disputed));
+        MemoryContainer.start(office, "late", disputed, null);
+        List<Boolean> loads = new ArrayList<>();
+        home.host()
+                .filter()
+                .onLoad(
+                        () -> {
+                            if (home.host().filter().rules().workers().admins().stream()
+                                    .anyMatch(it -> it.contains(disputed))) {
+                                loads.add(ofWorker.equals(home.host().tunnel().route(disputed)));
+                            }
+                        });
+
+        agents.unite();
+        agents.pass(Duration.ofSeconds(60));
+        assertEquals(Set.of(false), Set.copyOf(loads));
     }
 
     @Test

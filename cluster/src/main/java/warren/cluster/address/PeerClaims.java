@@ -34,8 +34,7 @@ final class PeerClaims {
     private final List<PeerClaim> all = new ArrayList<>();
 
     /// The claims that can beat this node's. An admin avoids the addresses of workers when it
-    /// claims
-    /// more, but a worker has no effect on the claims that the admin has.
+    /// claims more, but a worker has no effect on the claims that the admin has.
     private final List<PeerClaim> rivals;
 
     // The last result of [#ownersWith], and its argument.

@@ -5,8 +5,7 @@ import java.util.List;
 
 /// Keeps a node in touch with the admins, because its ring may consist of workers, which cannot
 /// pass on new members, networks or secrets. Sends nothing in a cluster without workers. Confined
-/// to
-/// the gossip loop.
+/// to the gossip loop.
 record AdminSync(
         GossipContext context,
         FailureDetector detector,

@@ -13,8 +13,7 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.policy.WorkerPolicy;
 
 /// Applies [WorkerPolicy] to updates. Asks an admin about the nodes that only a worker has
-/// reported,
-/// and tests an admin about which a worker has news. Confined to the gossip loop.
+/// reported, and tests an admin about which a worker has news. Confined to the gossip loop.
 final class Referrals {
     /// Many workers repeat each rumour. This node asks again only if the answer may be lost.
     private static final long REPEAT_AFTER = GossipLayout.SECOND;

@@ -263,8 +263,7 @@ public final class Secrets {
     }
 
     /// A worker's part of [#onJoined]. The admin's member list always replaces the worker's,
-    /// because
-    /// no admin would learn from a worker that it has kept a node.
+    /// because no admin would learn from a worker that it has kept a node.
     private void follow(SecretFollower by, JoinAction.Joined joined, Epochs theirs, long nowNanos) {
         WorkerChoice choice = by.choose(epochs, theirs, joined.responder(), nowNanos);
         switch (choice) {
@@ -323,8 +322,7 @@ public final class Secrets {
     }
 
     /// A worker is a member on both sides, so an evicted admin could use its signature to make a
-    /// chain
-    /// acceptable.
+    /// chain acceptable.
     private boolean isSignedByWorker(List<Rotation> steps) {
         return steps.stream()
                 .flatMap(

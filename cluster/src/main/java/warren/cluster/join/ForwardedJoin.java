@@ -14,7 +14,6 @@ public final class ForwardedJoin {
     private @Nullable NodeId admin;
     private boolean isGreeting;
     private boolean hasBegun;
-    private boolean isAccepted;
 
     /// How many frames of the admin precede the joining node's next turn.
     private int awaited;
@@ -23,8 +22,9 @@ public final class ForwardedJoin {
         replies.expectWelcome();
     }
 
-    /// The frame with which a joining node names the admin that it needs. An admin skips it.
-    static byte[] preface(NodeId admin) {
+    /// The frame with which a joining node names the admin that it needs. A worker sends it
+    /// to that admin too.
+    public static byte[] preface(NodeId admin) {
         return JoinChannel.handshakeFrame(JoinLayout.FRAME_FORWARD, admin.toBytes());
     }
 
@@ -55,8 +55,6 @@ public final class ForwardedJoin {
     public boolean onReplyBytes(byte[] bytes) {
         replies.append(bytes);
         for (byte[] frame = replies.next(); frame != null; frame = replies.next()) {
-            isAccepted |=
-                    frame[0] == JoinLayout.FRAME_ANSWER || frame[0] == JoinLayout.FRAME_LOOKUP;
             awaited--;
         }
         return awaited <= 0;
@@ -65,11 +63,6 @@ public final class ForwardedJoin {
     /// Null if any admin will do.
     public @Nullable NodeId admin() {
         return admin;
-    }
-
-    /// Whether the joining node has proved a credential to the admin.
-    public boolean isAccepted() {
-        return isAccepted;
     }
 
     /// Whether nothing is left to forward: the stream is malformed, or an issuer has dialed a node

@@ -36,6 +36,8 @@ public final class JoinLimiter {
 
     private static final long TOTAL_INTERVAL_NANOS = 20_000_000L;
     private static final int MAX_SOURCES = 4096;
+    private static final int FORWARD_BURST = 20;
+    private static final long FORWARD_INTERVAL_NANOS = 500_000_000L;
 
     private record Source(IpPrefix prefix, boolean newest) {}
 
@@ -45,6 +47,9 @@ public final class JoinLimiter {
 
     @GuardedBy("lock")
     private final Map<Source, TokenBucket> sources = BoundedMap.byUse(MAX_SOURCES);
+
+    @GuardedBy("lock")
+    private final Map<IpPrefix, TokenBucket> forwarded = BoundedMap.byUse(MAX_SOURCES);
 
     @GuardedBy("lock")
     private final TokenBucket total = new TokenBucket(TOTAL_BURST, TOTAL_INTERVAL_NANOS);
@@ -92,13 +97,26 @@ public final class JoinLimiter {
                 List.of(new Source(prefix, true), new Source(prefix, false)));
     }
 
-    /// Returns the token that a forwarded exchange has cost a worker. The admin has its own limits.
-    public void forwarded(IpAddress address) {
+    /// Whether a worker forwards a connection from `address`. It cannot tell which joins succeed,
+    /// so there are no refunds, and the rate leaves room for many hosts behind one NAT.
+    public boolean forward(IpAddress address, long nowNanos) {
+        return takeForwarded(address, FORWARD_BURST, FORWARD_INTERVAL_NANOS, nowNanos);
+    }
+
+    /// Like [#hear], for an exchange that a worker has forwarded. These have their own bucket,
+    /// which is ten times that of [#forward], so one source can neither drain it nor delay the
+    /// worker's own exchanges.
+    public boolean hearForwarded(IpAddress worker, long nowNanos) {
+        return takeForwarded(worker, 10 * FORWARD_BURST, FORWARD_INTERVAL_NANOS / 10, nowNanos);
+    }
+
+    private boolean takeForwarded(IpAddress address, int burst, long intervalNanos, long nowNanos) {
         synchronized (lock) {
-            TokenBucket bucket = sources.get(new Source(PendingConnections.source(address), false));
-            if (bucket != null) {
-                bucket.giveBack();
-            }
+            return forwarded
+                    .computeIfAbsent(
+                            PendingConnections.source(address),
+                            _ -> new TokenBucket(burst, intervalNanos))
+                    .take(nowNanos);
         }
     }
 

@@ -156,6 +156,11 @@ public final class JoinResponder implements AutoCloseable {
         source = NodeAddress.nodes(cluster).contains(address) ? NodeId.of(address) : null;
     }
 
+    /// Whether a worker has forwarded the exchange.
+    public boolean isForwarded() {
+        return hasSkippedPreface && source != null;
+    }
+
     /// Also accepts invitations. Call it before the first bytes.
     public void redeemWith(InvitationIssuer invitations) {
         issuer = invitations;

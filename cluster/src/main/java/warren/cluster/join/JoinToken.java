@@ -58,7 +58,7 @@ public record JoinToken(ClusterId cluster, ClusterSecret secret, List<HostPort> 
                             ? "this join token is from another version of Warren"
                             : "not a join token: a token starts with "
                                     + PREFIX
-                                    + " and an invitation with warren2. to warren5.");
+                                    + " and an invitation with warren2., warren3., warren4. or warren5.");
         }
         byte[] bytes = decode(token);
         byte[] secret = new byte[0];

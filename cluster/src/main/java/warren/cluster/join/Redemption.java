@@ -24,6 +24,8 @@ public sealed interface Redemption {
         MIGRATING(6, "new nodes cannot join until all existing ones are upgraded"),
         CLOCK_BEHIND(7, "the issuer's clock has gone back since it created the invitation"),
         NOT_SAVED(8, "the issuer cannot save its state"),
+        NETWORK_REPLACED(9, "a subnet of the invitation now belongs to another network"),
+
         /// Also stands for the codes of later releases.
         OTHER(255, "the issuer refused the invitation for a reason that its log gives");
 

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -17,22 +19,29 @@ import warren.net.IpPrefix;
 ///
 /// ```
 /// flags (1) | overlay network (4 + 1) | length (1) | a bit for each network |
+/// the hash of each isolated network's name (2) |
 /// length (1) | the end of its devices' names | names, with commas
 /// ```
 ///
 /// @param overlay the cluster's, so that a record can be checked without further knowledge
 /// @param networks [ContainerNetwork#number]s
+/// @param networkNames by number, the [#hash] of each network's name at the time of the invitation.
+///     A subnet that later gets another name must not be open to the worker
 /// @param names the container names that other nodes accept from the worker
 /// @param shares whether the worker may publish labels for discovery
 /// @param devices what the names of its devices end with, after a dot; null if it may have none
 public record WorkerLimits(
         OverlayNetwork overlay,
         Set<Integer> networks,
+        Map<Integer, Integer> networkNames,
         Set<String> names,
         boolean shares,
         @Nullable String devices) {
     /// The most bytes of all names, with a comma between two names.
     public static final int MAX_NAMES_LENGTH = 128;
+
+    /// Leaves a record room for endpoints and claims.
+    private static final int MAX_NETWORKS = 16;
 
     private static final int MAX_NETWORK = 64;
     private static final int FLAT = 1;
@@ -40,7 +49,12 @@ public record WorkerLimits(
 
     public WorkerLimits {
         networks = Set.copyOf(networks);
+        networkNames = Map.copyOf(networkNames);
         names = Set.copyOf(names);
+        if (networks.size() > MAX_NETWORKS) {
+            throw new IllegalArgumentException(
+                    "a worker may use at most " + MAX_NETWORKS + " networks");
+        }
         int last = overlay.separate() == null ? 0 : MAX_NETWORK;
         if (networks.stream().anyMatch(it -> it < 0 || it > last)) {
             throw new IllegalArgumentException("the cluster has no such network");
@@ -53,6 +67,26 @@ public record WorkerLimits(
             throw new IllegalArgumentException(
                     "a worker's names may have " + MAX_NAMES_LENGTH + " characters in total");
         }
+    }
+
+    /// For networks that have no names.
+    public WorkerLimits(
+            OverlayNetwork overlay,
+            Set<Integer> networks,
+            Set<String> names,
+            boolean shares,
+            @Nullable String devices) {
+        this(overlay, networks, Map.of(), names, shares, devices);
+    }
+
+    /// From 1 to 65,535. Only admins name networks, so this has to detect only mistakes.
+    public static int hash(String network) {
+        return 1 + Math.floorMod(network.hashCode(), 0xffff);
+    }
+
+    /// Whether the worker may use an isolated subnet, but not as the network with this name.
+    public boolean conflictsWith(int subnet, String network) {
+        return networks.contains(subnet) && networkNames.getOrDefault(subnet, 0) != hash(network);
     }
 
     /// Whether the claim is valid, and inside one of the worker's networks.
@@ -77,11 +111,16 @@ public record WorkerLimits(
         networks.forEach(bits::set);
         byte[] mask = bits.toByteArray();
         byte[] gateway = devices == null ? new byte[0] : devices.getBytes(US_ASCII);
+        WireWriter hashes = new WireWriter();
+        bits.stream()
+                .filter(it -> it > 0)
+                .forEach(it -> hashes.u16(networkNames.getOrDefault(it, 0)));
         return new WireWriter()
                 .u8((overlay.flat() ? FLAT : 0) | (shares ? SHARES : 0))
                 .put(overlay.prefix())
                 .u8(mask.length)
                 .put(mask)
+                .put(hashes.toBytes())
                 .u8(gateway.length)
                 .put(gateway)
                 .put(names.stream().sorted().collect(Collectors.joining(",")).getBytes(US_ASCII))
@@ -96,6 +135,9 @@ public record WorkerLimits(
         byte[] address = in.take(4);
         int length = in.u8();
         BitSet mask = BitSet.valueOf(in.take(in.u8()));
+        Map<Integer, Integer> hashes = new HashMap<>();
+        mask.stream().filter(it -> it > 0).forEach(it -> hashes.put(it, in.u16()));
+        hashes.values().removeIf(it -> it == 0);
         String gateway = new String(in.take(in.u8()), US_ASCII);
         String names = new String(in.take(in.remaining()), US_ASCII);
         if (in.failed()) {
@@ -108,6 +150,7 @@ public record WorkerLimits(
                                     new IpPrefix(IpAddress.of(address), length),
                                     (flags & FLAT) != 0),
                             mask.stream().boxed().collect(Collectors.toSet()),
+                            hashes,
                             names.isEmpty() ? Set.of() : Set.copyOf(List.of(names.split(",", -1))),
                             (flags & SHARES) != 0,
                             gateway.isEmpty() ? null : gateway);

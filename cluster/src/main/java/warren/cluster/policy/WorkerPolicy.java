@@ -13,9 +13,10 @@ import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.WorkerSecret;
 import warren.net.IpAddress;
 
-/// Every decision about a worker's input. An admin may send anything. Each protocol maps its
-/// messages to an [Input], and no switch has a default, so a new kind of message does not compile
-/// without a decision. `docs/adr/0048` has the reasons. Pure.
+/// Decides on each kind of message from a worker. An admin may send anything. Each protocol maps
+/// its messages to an [Input], and no switch has a default, so a new kind of message does not
+/// compile without a decision. `docs/adr/0048` has the reasons, and lists the classes that limit
+/// names, addresses and packets. Pure.
 public final class WorkerPolicy {
     private WorkerPolicy() {}
 

@@ -42,8 +42,7 @@ public record Epoch(EpochSecret secret, @Nullable Rotation rotation) {
     }
 
     /// Writes `number (4) | secret (32) | length (2) | rotation`, and the tag (4) of a worker
-    /// secret.
-    /// The rotation may be empty. The caller wipes `out`.
+    /// secret. The rotation may be empty. The caller wipes `out`.
     public void write(WireWriter out) {
         byte[] bytes = secret.toBytes();
         out.u32(number()).put(bytes);

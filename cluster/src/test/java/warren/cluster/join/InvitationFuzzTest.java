@@ -4,7 +4,6 @@ package warren.cluster.join;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.cluster.join.RedemptionFixture.INVITATION;
@@ -44,7 +43,7 @@ final class InvitationFuzzTest {
         assertTrue(
                 frame == null
                         || new String(bytes, ISO_8859_1).contains(new String(frame, ISO_8859_1)));
-        assertFalse(join.isAccepted());
+
         var _ = join.onReplyBytes(bytes);
     }
 

@@ -486,4 +486,22 @@ final class JoinTest {
             };
         }
     }
+
+    @Test
+    void oneSourceBehindAWorkerBlocksNeitherOtherSourcesNorTheWorkerItself() {
+        JoinLimiter atWorker = new JoinLimiter();
+        JoinLimiter atAdmin = new JoinLimiter();
+        IpAddress worker = IpAddress.parse("fd00::1");
+        for (long millis = 0; millis < 60_000; millis++) {
+            long now = millis * 1_000_000;
+            if (atWorker.forward(IpAddress.parse("192.0.2.1"), now)) {
+                assertTrue(atAdmin.hearForwarded(worker, now));
+            }
+            if (millis % 2000 == 0) {
+                assertTrue(atWorker.forward(IpAddress.parse("192.0.2.2"), now));
+                assertTrue(atAdmin.hearForwarded(worker, now));
+                assertTrue(atAdmin.hear(worker, false, now));
+            }
+        }
+    }
 }

@@ -11,7 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,7 +24,8 @@ final class WorkerRecordTest {
     private static final WorkerLimits LARGEST =
             new WorkerLimits(
                     OverlayNetwork.DEFAULT,
-                    Set.of(0, 64),
+                    IntStream.rangeClosed(49, 64).boxed().collect(Collectors.toSet()),
+                    Map.of(64, WorkerLimits.hash("ci")),
                     Set.of("a".repeat(63), "b".repeat(62), "c"),
                     true,
                     "d".repeat(63));

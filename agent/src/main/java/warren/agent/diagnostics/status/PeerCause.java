@@ -60,8 +60,8 @@ record PeerCause(
 
     static final Remedy RECONNECT =
             Remedy.of(
-                    "if all nodes changed address, pipe `warren invite` from another node into `warren join -` on this node,"
-                            + " or replace a lost public node with `warren invite --dial HOST` here");
+                    "if all nodes changed address, pipe an invitation for the same role into `warren join -` on this node,"
+                            + " or replace a lost public node with `warren invite --worker --dial HOST` on an admin");
 
     static final Remedy ENTRY_POINT =
             Remedy.of(
@@ -297,7 +297,7 @@ record PeerCause(
                 .because("this node does not reach its relay " + relay + " either")
                 .fix("test the relay from this node", "warren why " + ShellText.quote(relay))
                 .fix(
-                        "if the relay is gone for good, pipe `warren invite --dial HOST` from both nodes into `warren join -` on a new public host");
+                        "if the relay is gone for good, pipe `warren invite --worker --dial HOST` from each admin into `warren join -` on a new public host");
     }
 
     private CauseRow noCommonIpVersion(boolean condition, ProblemCode code) {

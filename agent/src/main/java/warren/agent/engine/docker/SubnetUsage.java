@@ -4,18 +4,23 @@ package warren.agent.engine.docker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.membership.member.MembersView;
+import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
+import warren.cluster.node.WorkerLimits;
 import warren.cluster.policy.WorkerPolicy;
+import warren.control.Diagnosis;
 import warren.control.NetworkRequest;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
@@ -38,29 +43,49 @@ record SubnetUsage(
         int requested = requested(request);
         for (LocalNetwork network : local) {
             if (network.name().equals(request.name())) {
-                return adopt(network, requested, request.internal());
+                return refuseIfOpenToWorker(adopt(network, requested, request.internal()), request);
             }
         }
         if (requested == 0) {
+            // A network that is created again returns to the subnet of its workers.
+            for (int subnet = 1; subnet <= NetworkEntry.SUBNETS; subnet++) {
+                if (isOfWorkers(subnet)
+                        && conflicting(subnet, request) == null
+                        && user(subnet) == null) {
+                    return subnet;
+                }
+            }
             String hint = "remove a network, or reuse the subnet of a removed one with --subnet";
             return table.pick(
                             request.name(),
                             subnet ->
                                     user(subnet) == null
                                             && !isClaimed(subnet)
-                                            && !isOpenToWorker(subnet))
+                                            && !isOfWorkers(subnet))
                     .orElseThrow(
                             () -> RefusedException.of("all isolated subnets are in use", hint));
         }
         String user = user(requested);
-        if (user == null && isOpenToWorker(requested)) {
-            user = "a worker, which keeps its rights until it is evicted";
-        }
         if (user != null) {
             throw RefusedException.of(
                     request.subnet() + " is used by " + user, "omit --subnet to get a free one");
         }
-        return requested;
+        return refuseIfOpenToWorker(requested, request);
+    }
+
+    private int refuseIfOpenToWorker(int subnet, NetworkRequest request) throws RefusedException {
+        NodeRecord worker = conflicting(subnet, request);
+        if (worker != null) {
+            throw Diagnosis.of(
+                            "the worker "
+                                    + worker.name()
+                                    + " may use that subnet, but was not invited to "
+                                    + request.name())
+                    .fix("choose another subnet")
+                    .fix("evict the worker", "warren evict " + worker.id())
+                    .refusal();
+        }
+        return subnet;
     }
 
     /// The number of the requested subnet; 0 if the request names no subnet.
@@ -135,10 +160,20 @@ record SubnetUsage(
     }
 
     /// A worker keeps its right to the subnet of a removed network.
-    private boolean isOpenToWorker(int subnet) {
+    private @Nullable NodeRecord conflicting(int subnet, NetworkRequest request) {
+        return workers(it -> it.conflictsWith(subnet, request.name())).findFirst().orElse(null);
+    }
+
+    private boolean isOfWorkers(int subnet) {
+        return workers(it -> it.networks().contains(subnet)).findAny().isPresent();
+    }
+
+    /// Includes forgotten workers, which may return.
+    private Stream<NodeRecord> workers(Predicate<WorkerLimits> wanted) {
         return view.members().stream()
-                .flatMap(it -> Stream.ofNullable(it.record().content().limits()))
-                .anyMatch(it -> it.networks().contains(subnet));
+                .filter(it -> it.state() != MemberState.LEFT)
+                .map(Member::record)
+                .filter(it -> Stream.ofNullable(it.content().limits()).anyMatch(wanted));
     }
 
     private List<NodeRecord> peers() {

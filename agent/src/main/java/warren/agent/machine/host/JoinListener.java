@@ -205,19 +205,12 @@ final class JoinListener implements JoinPort {
     private void forward(Socket socket, JoinRelay relay, IpAddress source) throws IOException {
         byte[] chunk = new byte[CHUNK];
         int read = socket.getInputStream().read(chunk);
-        if (read >= 0 && !limiter.hear(source, false, System.nanoTime())) {
+        if (read >= 0 && !limiter.forward(source, System.nanoTime())) {
             BusySignal.send(socket.getOutputStream());
             return;
         }
-        try {
-            while (read >= 0
-                    && !relay.onBytes(Arrays.copyOf(chunk, read), socket.getOutputStream())) {
-                read = socket.getInputStream().read(chunk);
-            }
-        } finally {
-            if (relay.isAccepted()) {
-                limiter.forwarded(source);
-            }
+        while (read >= 0 && !relay.onBytes(Arrays.copyOf(chunk, read), socket.getOutputStream())) {
+            read = socket.getInputStream().read(chunk);
         }
     }
 
@@ -270,7 +263,11 @@ final class JoinListener implements JoinPort {
         }
 
         private boolean isWithinRate(boolean newest) {
-            limited = !limiter.hear(source, newest, System.nanoTime());
+            long nowNanos = System.nanoTime();
+            limited =
+                    !(responder.isForwarded()
+                            ? limiter.hearForwarded(source, nowNanos)
+                            : limiter.hear(source, newest, nowNanos));
             return !limited;
         }
 

@@ -12,7 +12,7 @@ import warren.cluster.node.NodeId;
 /// nodes. Not thread-safe.
 public final class JoinRelay implements Closeable {
     public interface Admins {
-        /// Connects to an admin's join port, through the tunnel.
+        /// Connects to an admin's join port, through the tunnel, and sends [ForwardedJoin#preface].
         ///
         /// @param wanted null for any admin
         JoinConnection dial(@Nullable NodeId wanted) throws IOException;
@@ -44,11 +44,6 @@ public final class JoinRelay implements Closeable {
             }
         }
         return true;
-    }
-
-    /// See [ForwardedJoin#isAccepted].
-    boolean isAccepted() {
-        return join.isAccepted();
     }
 
     @Override

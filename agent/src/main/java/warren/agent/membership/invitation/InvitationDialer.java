@@ -200,8 +200,10 @@ public final class InvitationDialer {
                             .orElse(null);
             if (joined != null && joined.isWorker()) {
                 finished = workers.reach(joined, target);
-                if (!finished) {
-                    boolean _ = holders.dial(target, id); // it may have missed its welcome
+                // The worker may have missed its welcome.
+                if (!finished && !holders.dial(target, id)) {
+                    throw new IOException(
+                            "the worker has joined, but its tunnel does not answer; open its UDP port");
                 }
                 return;
             }

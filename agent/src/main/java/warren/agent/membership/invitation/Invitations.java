@@ -4,7 +4,6 @@ package warren.agent.membership.invitation;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -24,13 +23,10 @@ import warren.agent.membership.member.Keyring;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
-import warren.cluster.join.JoinToken;
 import warren.cluster.join.Redemption;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.LabelledHash;
-import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WireReader;
 import warren.cluster.node.WireWriter;
 import warren.cluster.node.WorkerLimits;
@@ -44,7 +40,6 @@ import warren.control.NewInvitation;
 import warren.control.RefusedException;
 import warren.control.RevokeRequest;
 import warren.control.Routes;
-import warren.net.WebSocketUrl;
 
 /// Issues invitations and decides who may redeem them. One lock serialises all decisions.
 public final class Invitations implements InvitationIssuer, Feature {
@@ -68,9 +63,6 @@ public final class Invitations implements InvitationIssuer, Feature {
 
     /// Time servers may step the clock back by this much without suspending invitations.
     private static final long CLOCK_TOLERANCE_SECONDS = 60;
-
-    /// How many addresses of workers an invitation lists.
-    private static final int MAX_FORWARDERS = 6;
 
     private final Host host;
     private final NodeCore core;
@@ -121,28 +113,12 @@ public final class Invitations implements InvitationIssuer, Feature {
         return created;
     }
 
-    /// The live workers that are not behind NAT, which forward joins to this node.
-    private List<NodeRecord> publicWorkers() {
-        return gossip.view().alive().stream()
-                .map(Member::record)
-                .filter(it -> it.isWorker() && !it.isEphemeral() && it.content().relays().isEmpty())
-                .toList();
-    }
-
-    /// This node's own, or else a worker's; null if there is none.
-    private @Nullable WebSocketUrl entryPoint() {
-        return Stream.concat(Stream.of(gossip.view().own()), publicWorkers().stream())
-                .flatMap(it -> Stream.ofNullable(it.entryPoint()))
-                .findFirst()
-                .orElse(null);
-    }
-
     /// An operator who has configured an endpoint or an entry point has made this node reachable.
     private List<String> natWarning() {
         if (core.map().get().paths().nat() == null
                 || !core.settings().current().endpoints().isEmpty()
                 || gossip.view().own().entryPoint() != null
-                || !publicWorkers().isEmpty()) {
+                || forwarders().isAnyPublic()) {
             return List.of();
         }
         return List.of(
@@ -165,7 +141,7 @@ public final class Invitations implements InvitationIssuer, Feature {
         InvitationId id = new InvitationId(host.random().nextLong());
         Invitation invitation =
                 Invitation.issue(core.cluster().id(), core.saved().identity(), id, joinAddresses())
-                        .withEntryPoint(entryPoint());
+                        .withEntryPoint(forwarders().entryPoint());
         if (limits != null || core.map().get().hasWorkers()) {
             invitation =
                     invitation.as(limits == null ? Invitation.Kind.ADMIN : Invitation.Kind.WORKER);
@@ -220,16 +196,14 @@ public final class Invitations implements InvitationIssuer, Feature {
                     "this node has no address that others could reach",
                     "run `warren invite` on another admin");
         }
-        List<HostPort> all = new ArrayList<>(addresses);
-        all.addAll(localSeeds.get());
-        List<HostPort> forwarders =
-                publicWorkers().stream()
-                        .flatMap(it -> Rejoiner.addresses(it).stream())
-                        .limit(MAX_FORWARDERS)
-                        .toList();
-        // Each address that does not answer costs a new node three seconds.
-        all.addAll(core.map().get().paths().nat() == null ? all.size() : 0, forwarders);
-        return all.stream().distinct().limit(JoinToken.MAX_SEEDS).toList();
+        return forwarders()
+                .seeds(
+                        Stream.concat(addresses.stream(), localSeeds.get().stream()).toList(),
+                        core.map().get().paths().nat() != null);
+    }
+
+    private ForwardingWorkers forwarders() {
+        return new ForwardingWorkers(gossip.view());
     }
 
     private synchronized List<InvitationStatus> list() {
@@ -322,6 +296,9 @@ public final class Invitations implements InvitationIssuer, Feature {
         if (denial != null) {
             return denial;
         }
+        if (hasLostNetwork(entry)) {
+            return Redemption.Denied.NETWORK_REPLACED;
+        }
         if (entry.created() - host.instant().getEpochSecond() > CLOCK_TOLERANCE_SECONDS) {
             return Redemption.Denied.CLOCK_BEHIND;
         }
@@ -350,10 +327,21 @@ public final class Invitations implements InvitationIssuer, Feature {
                         it ->
                                 it.limits() != null
                                         && it.closed() == null
+                                        && !hasLostNetwork(it)
                                         && it.usedBy().contains(node))
                 .findFirst()
                 .map(IssuedInvitation::limits)
                 .orElse(null);
+    }
+
+    private boolean hasLostNetwork(IssuedInvitation entry) {
+        WorkerLimits limits = entry.limits();
+        return limits != null
+                && gossip.networks().table().definitions().stream()
+                        .anyMatch(
+                                it ->
+                                        limits.conflictsWith(it.subnet(), it.name())
+                                                && gossip.networks().table().conflict(it) == null);
     }
 
     private static Stream<NodeId> evictedNodes(Keyring keys) {

@@ -14,8 +14,7 @@ import warren.cluster.store.StateFiles;
 
 /// The format of the `invitations` file: the issuer's ID, then each [IssuedInvitation]. The
 /// invitations of workers have a file of their own, in which each ends with its limits. Version
-/// 0.3.0
-/// does not read that file, and so never gives their holders the cluster secret.
+/// 0.3.0 does not read that file, and so never gives their holders the cluster secret.
 final class InvitationsFile {
     static final int KIND = 'v';
     static final int WORKER_KIND = 'V';

@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.StateDirectory;
@@ -63,8 +64,17 @@ public final class Redeemer {
 
     /// False for text that is no valid invitation.
     public static boolean isDialed(String text) {
+        return matches(text, Invitation::isDialed);
+    }
+
+    /// False for text that is no valid invitation.
+    public static boolean isForWorker(String text) {
+        return matches(text, Invitation::isForWorker);
+    }
+
+    private static boolean matches(String text, Predicate<Invitation> test) {
         try {
-            return Invitation.parse(text).isDialed();
+            return test.test(Invitation.parse(text));
         } catch (IllegalArgumentException _) {
             return false;
         }

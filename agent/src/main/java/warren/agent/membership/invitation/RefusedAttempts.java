@@ -81,8 +81,8 @@ final class RefusedAttempts {
                         .of("this node has refused " + attempts + " to join with invitation " + id)
                         .because(reason.message())
                         .fix(
-                                "create a new invitation on this node, and put it in any template that holds the old one",
-                                "warren invite --uses N --ttl DURATION");
+                                "create a new invitation on this node with the same options, including any `--worker`,"
+                                        + " and put it in any template that holds the old one");
         return reason == Redemption.Denied.NOT_FOUND
                 ? problem
                 : problem.fix(

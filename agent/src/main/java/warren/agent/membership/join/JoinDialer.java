@@ -62,8 +62,7 @@ public record JoinDialer(
             @Nullable SecretLifetime lifetime,
             @Nullable NodeId forwarder) {
         /// The node at the address that was dialed: the responder, or the worker that has forwarded
-        /// the
-        /// exchange.
+        /// the exchange.
         public NodeRecord dialed() {
             return joined.nodes().stream()
                     .map(KnownNode::record)

@@ -25,6 +25,7 @@ import warren.agent.machine.host.JoinPort;
 import warren.agent.machine.host.JoinRelay;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.member.MemberListener;
+import warren.cluster.join.ForwardedJoin;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
@@ -205,7 +206,15 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
             throw new IOException("this worker reaches no admin that could answer");
         }
         Member admin = admins.get(host.random().nextInt(admins.size()));
-        return host.dial(admin.address().toInetAddress(), admin.record().content().joinPort());
+        JoinConnection connection =
+                host.dial(admin.address().toInetAddress(), admin.record().content().joinPort());
+        try {
+            connection.write(ForwardedJoin.preface(admin.id()));
+        } catch (IOException e) {
+            connection.close();
+            throw e;
+        }
+        return connection;
     }
 
     private Redemption redeem(InvitationId id, NodeId holder) {

@@ -151,6 +151,11 @@ public final class NetworkMap {
         return index.hasWorkers;
     }
 
+    public boolean isOtherWorker(@Nullable NodeId node) {
+        Member member = node == null ? null : member(node);
+        return member != null && member.record().isWorker();
+    }
+
     /// Whether this node, or another node in any state, is a worker.
     public boolean isWorker(NodeId node) {
         Member member = member(node);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.membership.peer;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -175,8 +176,11 @@ public final class PathLoop {
     }
 
     /// Adds the address at which a member answered a join exchange to its candidates.
-    public void joinedAt(NodeId member, IpAddress address) {
-        joinAddresses.put(member, address);
+    ///
+    /// @return whether that address is new
+    @CanIgnoreReturnValue
+    public boolean joinedAt(NodeId member, IpAddress address) {
+        return !Objects.equals(address, joinAddresses.put(member, address));
     }
 
     /// Takes effect with the next [#observe].

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
@@ -27,7 +28,7 @@ import warren.cluster.node.OverlayNetwork;
 /// - `web` means all clients called `web`. If `shop` has a service `web`, the services `web` of
 ///   other projects are left out.
 /// - `web.backend` means the same if the container's network is called `backend`, as in DNS.
-/// - `web.staging` means the service `web` of the project `staging`.
+/// - `web.staging` means the service `web` of the project `staging`, except on other workers.
 ///
 /// A name with a dot also means the clients that have exactly this name.
 ///
@@ -132,7 +133,12 @@ public record ClientSelector(
                 unlimited.add(ClientNames.key(plain));
             }
         }
+        Set<String> withoutProject =
+                plainNames().stream().map(ClientNames::key).collect(Collectors.toSet());
         return client -> {
+            if (!withoutProject.contains(client.name()) && names.isOnWorker(client)) {
+                return false;
+            }
             Predicate<ServiceId> limit = limited.get(client.name());
             if (limit == null || unlimited.contains(client.name())) {
                 return unlimited.contains(client.name());

@@ -35,6 +35,12 @@ final class RecordedServices implements ServiceDirectory {
                 .orElse(null);
     }
 
+    /// Not recorded, because an address loses its grant when it changes its node.
+    @Override
+    public boolean isOnWorker(NamedAddress client) {
+        return directory.isOnWorker(client);
+    }
+
     /// Whether a directory gives the recorded answers.
     boolean agreesWith(ServiceDirectory other) {
         var asked = new RecordedServices(other);

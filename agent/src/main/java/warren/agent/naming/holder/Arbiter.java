@@ -27,6 +27,7 @@ import warren.agent.naming.holder.NameClaim.Kind;
 import warren.agent.naming.holder.OwnName.Slot;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.WorkerLimits;
 
 /// Decides which names this node's sets of data hold. Not thread-safe.
 ///
@@ -58,7 +59,10 @@ final class Arbiter {
     static final int MAX_REMEMBERED = 16;
 
     private final NodeId self;
-    private final boolean isWorker;
+
+    /// Null on an admin.
+    private final @Nullable WorkerLimits limits;
+
     private final InstantSource clock;
 
     /// In the order in which the sets last ran.
@@ -70,15 +74,15 @@ final class Arbiter {
     /// The slots of each name, for the claims of this node's own sets.
     private final Map<String, Set<Slot>> byName = new HashMap<>();
 
-    Arbiter(NodeId self, boolean isWorker, InstantSource clock, List<OwnName> saved) {
-        this.isWorker = isWorker;
+    Arbiter(NodeId self, @Nullable WorkerLimits limits, InstantSource clock, List<OwnName> saved) {
+        this.limits = limits;
         this.self = self;
         this.clock = clock;
         saved.forEach(this::put);
     }
 
     Arbiter(Arbiter original) {
-        this(original.self, original.isWorker, original.clock, original.names());
+        this(original.self, original.limits, original.clock, original.names());
     }
 
     List<OwnName> names() {
@@ -156,9 +160,7 @@ final class Arbiter {
     /// Whether a removed set had a [OwnName#place] that no other set has taken since.
     private boolean hasPlaceToReturnTo(OwnName name, ClusterClaims cluster) {
         NameClaim place = name.place();
-        return place != null
-                && !contest(name.slot(), cluster)
-                        .isBeaten(new Contest.Entry(self, isWorker, place));
+        return place != null && !contest(name.slot(), cluster).isBeaten(entry(place));
     }
 
     /// Whether a running set counts as new for a name that it has had before.
@@ -245,9 +247,10 @@ final class Arbiter {
         if (claim == null || claim.isLive()) {
             return false;
         }
-        var released = new Contest.Entry(self, isWorker, claim);
+        var released = entry(claim);
         Slot slot = name.slot();
-        return contest(slot, cluster).isBeaten(released)
+        return released.standing() == Contest.Standing.LOCAL
+                || contest(slot, cluster).isBeaten(released)
                 || Stream.concat(
                                 cluster.of(slot.name(), slot.network()).stream(),
                                 cluster.ofForgotten(slot.name(), slot.network()).stream())
@@ -264,7 +267,7 @@ final class Arbiter {
         if (claim == null || !claim.isLive()) {
             return;
         }
-        var own = new Contest.Entry(self, isWorker, claim);
+        var own = entry(claim);
         Contest others = contest(name.slot(), cluster);
         if (others.isBeaten(own)) {
             names.put(name.slot(), name.with(null));
@@ -278,14 +281,11 @@ final class Arbiter {
         OwnName known = names.get(slot);
         NameClaim previous = known == null ? null : known.claim();
         Contest others = contest(slot, cluster);
-        if (!isWorker && previous != null && previous.isLive()) {
+        if (limits == null && previous != null && previous.isLive()) {
             others = others.withoutWorkers(); // a worker may keep publishing a claim that has lost
         }
         // A released claim of this set stops the former holders, which have yet to withdraw.
-        Contest all =
-                previous == null || previous.isLive()
-                        ? others
-                        : others.with(new Contest.Entry(self, isWorker, previous));
+        Contest all = previous == null || previous.isLive() ? others : others.with(entry(previous));
         NameClaim place = known == null ? null : known.place();
         ServiceId scope = place == null ? candidate.service() : place.scope();
         boolean isSeparate = place != null && place.isSeparate();
@@ -330,7 +330,7 @@ final class Arbiter {
                                                         .ofForgotten(slot.name(), slot.network())
                                                         .stream())
                                         // A worker could use up the priorities.
-                                        .filter(it -> isWorker || !it.isWorker())
+                                        .filter(it -> limits != null || it.isAdmin())
                                         .map(Contest.Entry::claim),
                                 Stream.ofNullable(own == null ? null : own.claim()))
                         .flatMap(it -> it)
@@ -341,14 +341,29 @@ final class Arbiter {
 
     /// The claims of all other sets to a slot's name, on this node and on others.
     Contest contest(Slot slot, ClusterClaims cluster) {
-        List<Contest.Entry> all = new ArrayList<>(cluster.of(slot.name(), slot.network()));
+        List<Contest.Entry> all = new ArrayList<>();
+        Contest.Standing standing = Contest.Standing.ofOwn(limits, NameClaim.key(slot.name()));
+        if (standing != Contest.Standing.LOCAL) {
+            all.addAll(cluster.of(slot.name(), slot.network()));
+        }
+        if (standing
+                == Contest.Standing
+                        .WORKER) { // a forgotten admin would take the name back on its return
+            cluster.ofForgotten(slot.name(), slot.network()).stream()
+                    .filter(Contest.Entry::isAdmin)
+                    .forEach(all::add);
+        }
         for (Slot other : byName.getOrDefault(slot.name(), Set.of())) {
             NameClaim claim = Objects.requireNonNull(names.get(other)).claim();
             if (claim != null && other.network() == slot.network() && !other.equals(slot)) {
-                all.add(new Contest.Entry(self, isWorker, claim));
+                all.add(entry(claim));
             }
         }
         return new Contest(all);
+    }
+
+    private Contest.Entry entry(NameClaim own) {
+        return new Contest.Entry(self, Contest.Standing.ofOwn(limits, own.key()), own);
     }
 
     private static NameClaim claim(

@@ -4,30 +4,63 @@ package warren.agent.naming.holder;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.ServiceId;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.WorkerLimits;
 
 /// All claims to one name on one network. Every node draws the same conclusions from the same
 /// claims. Immutable.
 public record Contest(List<Entry> entries) {
-    public record Entry(NodeId node, boolean isWorker, NameClaim claim) {
-        /// A worker never displaces an admin's container, whatever its priority.
+    /// In ascending order. A live claim beats those of a lower standing, whatever their priority.
+    public enum Standing {
+        WORKER,
+        ADMIN,
+        /// A worker's own claim to a name that other nodes ignore. Its clients must keep their
+        /// data.
+        LOCAL;
+
+        /// @param limits of this node; null for an admin
+        public static Standing ofOwn(@Nullable WorkerLimits limits, String key) {
+            if (limits == null) {
+                return ADMIN;
+            }
+            return limits.names().stream().map(NameClaim::key).anyMatch(key::equals)
+                    ? WORKER
+                    : LOCAL;
+        }
+
+        public static Standing ofOther(boolean isWorker) {
+            return isWorker ? WORKER : ADMIN;
+        }
+    }
+
+    public record Entry(NodeId node, Standing standing, NameClaim claim) {
+        public boolean isAdmin() {
+            return standing == Standing.ADMIN;
+        }
+
         boolean outranks(Entry other) {
-            if (isWorker != other.isWorker && (isWorker ? other : this).claim.isLive()) {
-                return !isWorker;
+            int byStanding = standing.compareTo(other.standing);
+            if (byStanding != 0 && (byStanding > 0 ? this : other).claim.isLive()) {
+                return byStanding > 0;
             }
             int byPriority = Long.compare(claim.priority(), other.claim.priority());
             return byPriority > 0
                     || (byPriority == 0 && !claim.isInherited() && node.compareTo(other.node) < 0);
         }
 
+        /// A worker could name any project, so its project never lets it hold a name beside an
+        /// admin.
         boolean competesWith(ServiceId scope) {
-            return claim.competesWith(scope);
+            return standing == Standing.WORKER || claim.competesWith(scope);
         }
 
         /// Whether the two claims cannot both hold the name.
         boolean competesWith(Entry other) {
-            return competesWith(other.claim.scope()) && other.competesWith(claim.scope());
+            return standing == Standing.WORKER
+                    || other.standing == Standing.WORKER
+                    || (competesWith(other.claim.scope()) && other.competesWith(claim.scope()));
         }
     }
 
@@ -36,7 +69,7 @@ public record Contest(List<Entry> entries) {
     }
 
     Contest withoutWorkers() {
-        return new Contest(entries.stream().filter(it -> !it.isWorker).toList());
+        return new Contest(entries.stream().filter(Entry::isAdmin).toList());
     }
 
     boolean isBeaten(Entry entry) {
@@ -50,7 +83,7 @@ public record Contest(List<Entry> entries) {
 
     /// Whether a container on an admin holds the name, which no worker's container may then share.
     public boolean isHeldByAdmin() {
-        return holders().stream().anyMatch(it -> !it.isWorker);
+        return holders().stream().anyMatch(Entry::isAdmin);
     }
 
     /// The holders that keep a set with this scope from the name.
@@ -61,7 +94,10 @@ public record Contest(List<Entry> entries) {
     /// The same for a set whose claim may be [NameClaim#isSeparate].
     List<Entry> rivals(ServiceId scope, boolean isSeparate) {
         return rivals(scope).stream()
-                .filter(it -> NameClaim.competes(scope, isSeparate, it.claim.scope()))
+                .filter(
+                        it ->
+                                it.standing == Standing.WORKER
+                                        || NameClaim.competes(scope, isSeparate, it.claim.scope()))
                 .toList();
     }
 

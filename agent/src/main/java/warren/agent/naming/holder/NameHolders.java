@@ -72,7 +72,11 @@ public final class NameHolders {
                         _ -> new byte[0]);
         // Without the file, each set counts as new, and so yields to any holder.
         this.arbiter =
-                new Arbiter(core.self(), core.saved().own().isWorker(), host, file.loadOrEmpty());
+                new Arbiter(
+                        core.self(),
+                        core.saved().own().content().limits(),
+                        host,
+                        file.loadOrEmpty());
         this.formerHolders = new FormerHolders(host, core.cluster().id());
         this.mayPublish = waitedSinceBoot.loadOrEmpty();
         this.startNanos = host.nanoTime();

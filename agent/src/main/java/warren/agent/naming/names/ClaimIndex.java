@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.naming.holder.Contest;
@@ -17,12 +18,15 @@ final class ClaimIndex {
     /// By [NameClaim#key].
     private final Map<String, List<Contest.Entry>> entries = new HashMap<>();
 
-    void add(NodeId node, boolean isWorker, List<NamedAddress> published) {
+    void add(
+            NodeId node,
+            Function<NameClaim, Contest.Standing> standing,
+            List<NamedAddress> published) {
         claimsIn(published)
                 .forEach(
                         it ->
                                 entries.computeIfAbsent(it.key(), _ -> new ArrayList<>(1))
-                                        .add(new Contest.Entry(node, isWorker, it)));
+                                        .add(new Contest.Entry(node, standing.apply(it), it)));
     }
 
     void remove(NodeId node, List<NamedAddress> published) {

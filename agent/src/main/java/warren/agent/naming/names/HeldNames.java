@@ -12,12 +12,14 @@ import warren.agent.machine.container.EngineContents;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.member.NameReplica;
+import warren.agent.naming.holder.Contest;
 import warren.agent.naming.holder.NameHolders;
 import warren.agent.naming.holder.OwnName;
 import warren.agent.naming.holder.Succession;
 import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
+import warren.control.RefusedException;
 import warren.net.IpAddress;
 
 /// Connects this node's [NameHolders] with the cluster: shows them the other nodes' claims, reports
@@ -109,18 +111,33 @@ final class HeldNames {
             throw report.nothingToPromote(wanted).refusal();
         }
         List<Succession> steps = holders.planPromotion(set, request, claims);
-        if (map.get().own().isWorker()
-                && steps.stream()
-                        .flatMap(it -> it.displaced().stream())
-                        .anyMatch(it -> !it.isWorker())) {
-            throw Diagnosis.of(
-                            "this node is a worker, and a container on an admin holds the name "
-                                    + wanted)
-                    .fix("remove that container first")
-                    .refusal();
+        if (map.get().own().isWorker()) {
+            refuseToDisplaceAdmin(steps);
         }
         Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));
         holders.promote(steps, claims);
         return result;
+    }
+
+    private void refuseToDisplaceAdmin(List<Succession> steps) throws RefusedException {
+        for (Succession step : steps) {
+            for (Contest.Entry holder : step.displaced()) {
+                if (holder.isAdmin()) {
+                    String admin = map.get().name(holder.node());
+                    throw Diagnosis.of(
+                                    "this node is a worker, and a container on the admin "
+                                            + admin
+                                            + " holds the name "
+                                            + step.name().slot().name())
+                            .fix("remove that container first")
+                            .fix(
+                                    "if "
+                                            + admin
+                                            + " is gone for good, evict it on an admin, so that it cannot return with old data",
+                                    "warren evict " + holder.node())
+                            .refusal();
+                }
+            }
+        }
     }
 }

@@ -41,7 +41,8 @@ record KnownClaims(NameTable table, NetworkMap map, Map<NodeId, List<NamedAddres
                                                 it ->
                                                         new Contest.Entry(
                                                                 member.id(),
-                                                                member.record().isWorker(),
+                                                                Contest.Standing.ofOther(
+                                                                        member.record().isWorker()),
                                                                 it)))
                 .toList();
     }

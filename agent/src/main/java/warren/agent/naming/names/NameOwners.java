@@ -91,7 +91,7 @@ record NameOwners(NetworkMap map, ClaimIndex claims) {
     private boolean leadsTo(
             Contest contest, Entry entry, String name, List<Contest.Entry> holders) {
         NodeNames node = entry.node();
-        if (map.isWorker(node.id) && contest.isHeldByAdmin()) {
+        if (map.isOtherWorker(node.id) && contest.isHeldByAdmin()) {
             return false;
         }
         return kindOf(entry) != Kind.CONTAINER // only containers make claims

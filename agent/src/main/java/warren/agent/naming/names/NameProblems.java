@@ -68,6 +68,6 @@ final class NameProblems {
                 .fix(
                         "to change that list, evict "
                                 + worker
-                                + " and invite it again with `--worker --names`");
+                                + ", run `warren leave --force` there, and invite it again with `--worker --names`");
     }
 }

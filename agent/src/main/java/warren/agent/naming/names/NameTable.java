@@ -108,7 +108,13 @@ final class NameTable {
         remove(id);
         NodeNames node = new NodeNames(id, published);
         nodes.put(id, node);
-        claims.add(id, map.isWorker(id), published);
+        claims.add(
+                id,
+                it ->
+                        id.equals(map.own().id())
+                                ? Contest.Standing.ofOwn(map.own().content().limits(), it.key())
+                                : Contest.Standing.ofOther(map.isWorker(id)),
+                published);
         for (NamedAddress name : published) {
             String key = name.name();
             if (ShareMarker.isMarker(key) || NameClaim.isMarker(key)) {
@@ -288,8 +294,9 @@ final class NameTable {
     }
 
     synchronized boolean hasIpv6(IpAddress address) {
-        return !index.containsKey(NameEncoding.IPV4_ONLY)
-                || !at(address).names().contains(NameEncoding.IPV4_ONLY);
+        return kindOf(address) != ClusterContainer.Kind.DEVICE
+                && (!index.containsKey(NameEncoding.IPV4_ONLY)
+                        || !at(address).names().contains(NameEncoding.IPV4_ONLY));
     }
 
     synchronized boolean hasNamesUnder(
@@ -346,6 +353,7 @@ final class NameTable {
     }
 
     /// See [ServiceDirectory#hasService]. A node on 0.3.0 publishes only its running containers.
+    /// A worker's do not count, or it could hide other projects' services from any project.
     synchronized boolean hasService(String project, String service) {
         ServiceId wanted = ServiceId.hashed(project, service);
         return !wanted.equals(ServiceId.NONE)
@@ -355,6 +363,7 @@ final class NameTable {
                                 .anyMatch(
                                         it ->
                                                 wanted.equals(it.service())
+                                                        && !map.isOtherWorker(it.node().id)
                                                         && counts(it, _ -> true)));
     }
 

@@ -39,17 +39,13 @@ import warren.agent.naming.stable.StableAddresses;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
-import warren.cluster.node.WorkerLimits;
 import warren.control.ClusterContainer;
 import warren.control.DeviceReport;
 import warren.control.Diagnosis;
 import warren.control.Routes;
-import warren.control.WorkerRights;
 import warren.control.text.NameText;
 import warren.net.IpAddress;
 
@@ -346,23 +342,6 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return named == null ? network.toString() : named.name();
     }
 
-    /// Null for an admin.
-    public static @Nullable WorkerRights rights(NodeRecord node, NetworkTable networks) {
-        WorkerLimits limits = node.content().limits();
-        return limits == null ? null : rights(limits, networks);
-    }
-
-    public static WorkerRights rights(WorkerLimits limits, NetworkTable networks) {
-        return new WorkerRights(
-                limits.networks().stream()
-                        .sorted()
-                        .map(it -> title(new ContainerNetwork(limits.overlay(), it), networks))
-                        .toList(),
-                limits.names().stream().sorted().toList(),
-                limits.shares(),
-                limits.devices());
-    }
-
     /// Whether any node has a container of this Compose project.
     public boolean hasProject(String project) {
         return directory.table().hasProject(project);
@@ -405,7 +384,8 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
                 all.add(NameProblems.sharedWithMachine(machine.name()));
             }
         }
-        Stream.ofNullable(ownHiddenNames()).forEach(all::add);
+        Stream.ofNullable(WorkerReports.ownHiddenNames(map.get(), publisher.local()))
+                .forEach(all::add);
         long unnamed = publisher.local().missedNames(gossip.names().omitted());
         if (unnamed > 0) {
             all.add(NameProblems.tooMany(unnamed));
@@ -422,42 +402,15 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return all;
     }
 
-    /// Reports this worker's containers that have none of its names.
-    private @Nullable Diagnosis ownHiddenNames() {
-        WorkerLimits limits = map.get().own().content().limits();
-        if (limits == null) {
-            return null;
-        }
-        List<String> hidden =
-                publisher.local().containers().values().stream()
-                        .filter(
-                                it ->
-                                        !it.isUnnamed()
-                                                && Collections.disjoint(
-                                                        it.names().dnsNames(), limits.names()))
-                        .map(Container::title)
-                        .sorted()
-                        .distinct()
-                        .toList();
-        return hidden.isEmpty() ? null : NameProblems.hidden(map.get().own().name(), hidden);
+    @Override
+    public boolean isOnWorker(NamedAddress client) {
+        NetworkMap now = map.get();
+        return now.isOtherWorker(now.owner(client.address()));
     }
 
-    /// Explains a name that another worker publishes, although its limits do not list the name.
-    /// Null
-    /// if no worker does so.
+    /// See [WorkerReports#hidden].
     public @Nullable Diagnosis hidden(String name) {
-        String wanted = NamedAddress.ofTitle(name);
-        for (Member peer : map.get().peers()) {
-            WorkerLimits limits = peer.record().content().limits();
-            if (limits != null
-                    && !limits.allows(wanted)
-                    && !wanted.equalsIgnoreCase(peer.record().name())
-                    && gossip.names().all().getOrDefault(peer.id(), List.of()).stream()
-                            .anyMatch(it -> it.name().equals(wanted))) {
-                return NameProblems.hidden(peer.record().name(), List.of(wanted));
-            }
-        }
-        return null;
+        return WorkerReports.hidden(name, map.get(), gossip.names().all());
     }
 
     /// Tests DNS from inside the containers, for `warren doctor`. Blocks.

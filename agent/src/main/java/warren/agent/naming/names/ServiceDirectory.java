@@ -13,4 +13,9 @@ public interface ServiceDirectory {
     /// The client's service, as [ServiceId#hashed] returns it; null unless gossip has this name at
     /// this address.
     @Nullable ServiceId serviceOf(NamedAddress client);
+
+    /// Whether the client's node is another worker, which could name any project.
+    default boolean isOnWorker(NamedAddress client) {
+        return false;
+    }
 }

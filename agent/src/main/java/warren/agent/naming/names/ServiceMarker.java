@@ -34,7 +34,11 @@ final class ServiceMarker {
         if (actual.equals(read(names))) {
             return null;
         }
-        return actual.equals(ServiceId.NONE) ? NO_SERVICE : text(actual) + SUFFIX;
+        return of(actual);
+    }
+
+    static String of(ServiceId service) {
+        return service.equals(ServiceId.NONE) ? NO_SERVICE : text(service) + SUFFIX;
     }
 
     /// @param names all that a node publishes for one address

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.membership.map.NetworkMap;
@@ -19,6 +21,7 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WorkerLimits;
+import warren.net.IpAddress;
 
 /// Hides what workers publish beyond their limits, from DNS, access rules and the holders of names.
 /// Otherwise a worker could call itself `web` and be admitted, or `db` and collect passwords. Not
@@ -32,6 +35,9 @@ final class WorkerNames {
     private record Filtered(
             List<NamedAddress> published, boolean hasDevices, List<NamedAddress> visible) {}
 
+    private record Reservations(List<NamedAddress> published, List<String> markers) {}
+
+    private final Map<NodeId, Reservations> reservations = new HashMap<>();
     private @Nullable MembersView view;
     private List<NamedAddress> own = List.of();
     private Map<NodeId, List<NamedAddress>> published = Map.of();
@@ -58,12 +64,13 @@ final class WorkerNames {
     /// @param all what the other nodes publish
     Map<NodeId, List<NamedAddress>> visible(
             NetworkMap map, List<NamedAddress> ownNames, Map<NodeId, List<NamedAddress>> all) {
-        boolean hasGateway = ownNames != own && !suffixes.isEmpty();
+        boolean mayTakeSuffix = ownNames != own && !suffixes.isEmpty();
         own = ownNames;
-        if (map.view() != view || all != published || hasGateway) {
+        if (map.view() != view || all != published || mayTakeSuffix) {
             view = map.view();
             published = all;
             suffixes.clear();
+            reservations.keySet().retainAll(all.keySet());
             visible = map.hasWorkers() ? filter(map, all) : all;
         }
         return visible;
@@ -77,11 +84,26 @@ final class WorkerNames {
                 || map.local().devices().stream()
                         .anyMatch(it -> NamedAddress.ofTitle(it.network()).equals(suffix))
                 || own.stream().map(NamedAddress::name).anyMatch(isOfProject)
-                || published.entrySet().stream()
-                        .filter(it -> !map.isWorker(it.getKey()))
-                        .flatMap(it -> it.getValue().stream())
-                        .map(NamedAddress::name)
+                || published.keySet().stream()
+                        .filter(it -> !map.isWorker(it))
+                        .flatMap(it -> reservationsOf(it).stream())
                         .anyMatch(isOfProject);
+    }
+
+    private List<String> reservationsOf(NodeId admin) {
+        List<NamedAddress> names = published.getOrDefault(admin, List.of());
+        Reservations known = reservations.get(admin);
+        if (known == null || known.published != names) {
+            known =
+                    new Reservations(
+                            names,
+                            names.stream()
+                                    .map(NamedAddress::name)
+                                    .filter(ServiceMarker::isReservation)
+                                    .toList());
+            reservations.put(admin, known);
+        }
+        return known.markers;
     }
 
     private Map<NodeId, List<NamedAddress>> filter(
@@ -108,7 +130,7 @@ final class WorkerNames {
         return result;
     }
 
-    private static List<NamedAddress> of(
+    static List<NamedAddress> of(
             NodeRecord worker, boolean hasDevices, List<NamedAddress> published) {
         WorkerLimits limits = Objects.requireNonNull(worker.content().limits());
         Set<String> allowed = new HashSet<>(HARMLESS);
@@ -126,22 +148,48 @@ final class WorkerNames {
             } else if (claim != null
                     && claimKeys.contains(claim.key())
                     && limits.networks().contains(claim.network())) {
-                visible.add(new NamedAddress(outsideCompose(claim).encode(), each.address()));
+                visible.add(new NamedAddress(withoutPrivileges(claim).encode(), each.address()));
             }
         }
+        Set<IpAddress> named =
+                visible.stream()
+                        .filter(it -> limits.names().contains(it.name()))
+                        .map(NamedAddress::address)
+                        .collect(Collectors.toSet());
         markNamesakes(NamedAddress.ofTitle(worker.name()), published, visible);
+        markServices(named, published, visible);
         return List.copyOf(visible);
+    }
+
+    /// A container's project keeps it from the clients and rules of other projects. The project
+    /// gives it no right; see [NameTable#hasService] and [ServiceDirectory#isOnWorker].
+    private static void markServices(
+            Set<IpAddress> named, List<NamedAddress> published, List<NamedAddress> visible) {
+        published.stream()
+                .filter(it -> named.contains(it.address()))
+                .collect(
+                        Collectors.groupingBy(
+                                NamedAddress::address,
+                                TreeMap::new,
+                                Collectors.mapping(NamedAddress::name, Collectors.toList())))
+                .forEach(
+                        (address, names) -> {
+                            ServiceId service = ServiceMarker.read(names);
+                            if (!service.equals(ServiceId.NONE)) {
+                                visible.add(new NamedAddress(ServiceMarker.of(service), address));
+                            }
+                        });
     }
 
     private static boolean isOfDevice(String name, WorkerLimits limits) {
         return limits.isDevice(name) || DeviceMarker.isMarker(name);
     }
 
-    /// A claim for a Compose service would take that project's clients from the name's holder.
-    private static NameClaim outsideCompose(NameClaim claim) {
+    /// Only an admin's claim may stem from an upgrade, or hold a name for one project alone.
+    private static NameClaim withoutPrivileges(NameClaim claim) {
         NameClaim.Kind kind = claim.isLive() ? NameClaim.Kind.ALL : NameClaim.Kind.RELEASED;
         long priority = claim.isInherited() ? 1 : claim.priority();
-        return new NameClaim(claim.key(), claim.network(), ServiceId.NONE, kind, priority, false);
+        return new NameClaim(claim.key(), claim.network(), claim.scope(), kind, priority, false);
     }
 
     /// A container with its node's name must not look like the node once its other names are

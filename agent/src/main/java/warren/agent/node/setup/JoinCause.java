@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import warren.agent.base.problem.ProblemCode;
+import warren.agent.membership.invitation.Redeemer;
 import warren.agent.membership.join.FailedDial;
 import warren.agent.membership.join.FailedDial.Cause;
 import warren.agent.membership.join.JoinAddress;
@@ -83,6 +84,31 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
         return new RefusedException(new JoinCause(dials, credential).report(), reason == null);
     }
 
+    /// Adds `--worker` to the advice if a worker's invitation has failed. Otherwise following the
+    /// advice would add an admin.
+    public static RefusedException keepRole(RefusedException refusal, String credential) {
+        if (!Redeemer.isForWorker(credential)) {
+            return refusal;
+        }
+        List<Remedy> remedies =
+                refusal.problem().remedies().stream()
+                        .map(
+                                it -> {
+                                    String command = it.command();
+                                    return new Remedy(
+                                            forWorker(it.text()),
+                                            command == null ? null : forWorker(command),
+                                            it.automatic());
+                                })
+                        .toList();
+        return new RefusedException(
+                refusal.problem().withRemedies(remedies), refusal.isRetryable(), refusal);
+    }
+
+    private static String forWorker(String advice) {
+        return advice.replaceAll("warren invite(?! list| revoke| --worker)", "$0 --worker");
+    }
+
     /// What `status` reports during a join, which continues if its command is interrupted.
     public static Diagnosis running(boolean dialed, int joinPort) {
         Diagnosis problem =
@@ -117,6 +143,7 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
         Diagnosis denial = Diagnosis.of(message);
         return switch (reason) {
             case WRONG_SECRET -> denial.fix(NEW_INVITATION);
+            case EVICTED -> denial.fix("run `warren leave --force`, and join again");
             case WRONG_VERSION -> denial.fix("install the same release of Warren on both hosts");
             case OUTDATED ->
                     switch (credential) {

@@ -23,6 +23,7 @@ import warren.agent.membership.join.SecretFile;
 import warren.agent.membership.websocket.EntryDialing;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.join.Invitation;
+import warren.cluster.join.JoinFailure;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.HostPort;
@@ -144,6 +145,8 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
                                     "open TCP port "
                                             + core.config().joinPort()
                                             + " of this host, and check that the issuer's agent runs")
+                            .fix(
+                                    "if this node was evicted, run `warren leave --force` and join again")
                             .fix("if this only repeats an earlier join, add `--if-needed`");
             throw new RefusedException(absent, true);
         }
@@ -157,9 +160,11 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
     private void withInvitation(JoinRequest request, JoinSeeds seeds, NodeId issuer)
             throws IOException {
         settings.require(request);
+        // A worker asks anyway: it may just have been evicted, to be invited with other limits.
         boolean connected =
                 issuer.equals(core.gossip().view().own().id()) || alivePeers().contains(issuer);
-        if (!seeds.addresses().isEmpty() && (request.via() != null || !connected)) {
+        if (!seeds.addresses().isEmpty()
+                && (request.via() != null || !connected || core.saved().own().isWorker())) {
             reconnect(seeds, issuer);
         }
         core.rejoiner().requireMember();
@@ -222,7 +227,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
             return connect(seeds, issuer);
         } catch (JoinDialer.NotJoinedException e) {
             core.rejoiner().requireMember();
-            if (issuer != null && isKnown(seeds)) {
+            if (issuer != null && e.reason() != JoinFailure.EVICTED && isKnown(seeds)) {
                 return null; // a repeat, as from cloud-init: the agent keeps trying these addresses
             }
             throw JoinCause.explain(

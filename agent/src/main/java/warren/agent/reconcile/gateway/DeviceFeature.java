@@ -146,7 +146,7 @@ public record DeviceFeature(
         return name;
     }
 
-    /// On a worker, the device `laptop` is named `laptop.NODE`.
+    /// On a worker, the device `laptop` is named `laptop.SUFFIX`.
     private String qualified(String name) {
         WorkerLimits limits = core.saved().own().content().limits();
         return limits == null || limits.devices() == null || name.contains(".")
