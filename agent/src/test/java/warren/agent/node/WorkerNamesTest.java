@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.agent.node.Workers.assertRefused;
@@ -306,6 +307,83 @@ final class WorkerNamesTest {
 
         assertEquals(Set.of(own, replica), admin.resolve(store, "cache"));
         assertEquals(Set.of(own, replica), admin.admitted(store));
+    }
+
+    private static String claim(ServiceId scope, long priority) {
+        return new NameClaim(NameClaim.key("cache"), 0, scope, NameClaim.Kind.ALL, priority, false)
+                .encode();
+    }
+
+    /// Lets time pass without the worker's Docker, which would replace forged names.
+    private void passOnAdmins(int seconds) throws IOException {
+        for (int i = 0; i < seconds; i++) {
+            for (DockerHost host : hosts.all) {
+                if (host != worker && host.isOn()) {
+                    host.docker.pass(Duration.ofSeconds(1));
+                }
+            }
+            hosts.agents.pass(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void noClaimBringsBackAnAdminsOldData() throws IOException {
+        DockerHost office = hosts.join("office", admin);
+        IpAddress old = office.runWithData("cache");
+        IpAddress own = run(worker, "proxy");
+        hosts.cutOff(office);
+        hosts.pass(30);
+        admin.runWithData("cache");
+        hosts.pass(3);
+        admin.promote("cache");
+        admin.docker.remove("cache");
+        hosts.pass(1);
+        forge(own, claim(ServiceId.NONE, 1L << 34));
+        admin.docker.pass(Duration.ofSeconds(1));
+        hosts.agents.unite();
+        passOnAdmins(40);
+
+        assertFalse(admin.resolve("cache").contains(old));
+    }
+
+    @Test
+    void aPromotionAdoptsNoOtherServiceFromAWorkersClaim() throws IOException {
+        IpAddress client = admin.up("shop-web-1", false);
+        IpAddress db = admin.up("common-db-1", false);
+        forge(run(worker, "proxy"), claim(ServiceId.hashed("shop", "db"), 5));
+        admin.runWithData("cache");
+        admin.docker.pass(Duration.ofSeconds(1));
+        admin.promote("cache");
+        passOnAdmins(3);
+
+        assertEquals(Set.of(db), admin.resolve(client, "db"));
+    }
+
+    @Test
+    void stagingDataOnAWorkerStaysWithheldAndUnprivileged() throws IOException {
+        IpAddress store = admin.up("blog-store-1", false);
+        IpAddress holder = admin.up("blog-cache-1", true);
+        hosts.pass(3);
+        worker.up("staging-cache-1", true);
+        hosts.pass(3);
+        admin.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest("store", "cache", null));
+        hosts.pass(3);
+
+        assertEquals(Set.of(holder), admin.admitted(store));
+        assertRefused(
+                "a container on the admin a holds the name cache",
+                () -> worker.promote("staging-cache-1"));
+    }
+
+    @Test
+    void promotingStagingDoesNotGiveItTheClientsOfAWorkersDatabase() throws IOException {
+        worker.up("shop-cache-1", true);
+        hosts.pass(3);
+        admin.up("staging-cache-1", true);
+        hosts.pass(3);
+
+        assertRefused(
+                "another project's container on a worker", () -> admin.promote("staging-cache-1"));
     }
 
     @Test

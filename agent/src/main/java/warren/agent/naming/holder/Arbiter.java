@@ -160,7 +160,7 @@ final class Arbiter {
     /// Whether a removed set had a [OwnName#place] that no other set has taken since.
     private boolean hasPlaceToReturnTo(OwnName name, ClusterClaims cluster) {
         NameClaim place = name.place();
-        return place != null && !contest(name.slot(), cluster).isBeaten(entry(place));
+        return place != null && !believed(contest(name.slot(), cluster)).isBeaten(entry(place));
     }
 
     /// Whether a running set counts as new for a name that it has had before.
@@ -250,7 +250,7 @@ final class Arbiter {
         var released = entry(claim);
         Slot slot = name.slot();
         return released.standing() == Contest.Standing.LOCAL
-                || contest(slot, cluster).isBeaten(released)
+                || believed(contest(slot, cluster)).isBeaten(released)
                 || Stream.concat(
                                 cluster.of(slot.name(), slot.network()).stream(),
                                 cluster.ofForgotten(slot.name(), slot.network()).stream())
@@ -281,8 +281,8 @@ final class Arbiter {
         OwnName known = names.get(slot);
         NameClaim previous = known == null ? null : known.claim();
         Contest others = contest(slot, cluster);
-        if (limits == null && previous != null && previous.isLive()) {
-            others = others.withoutWorkers(); // a worker may keep publishing a claim that has lost
+        if (previous != null && previous.isLive()) {
+            others = believed(others); // a worker may keep publishing a claim that has lost
         }
         // A released claim of this set stops the former holders, which have yet to withdraw.
         Contest all = previous == null || previous.isLive() ? others : others.with(entry(previous));
@@ -290,11 +290,12 @@ final class Arbiter {
         ServiceId scope = place == null ? candidate.service() : place.scope();
         boolean isSeparate = place != null && place.isSeparate();
         if (all.rivals(scope, isSeparate).isEmpty()
+                && (limits == null || !all.isHeldByAdmin())
                 && (isSeparate
                         || cluster.olderNodes(slot.name(), slot.network(), scope).isEmpty())) {
             boolean wasConfined =
                     isSeparate || (previous != null && previous.kind() == Kind.PROJECT);
-            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(others, scope);
+            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(believed(others), scope);
             long now = clock.instant().getEpochSecond();
             long priority = above(slot, cluster, cluster.hasMajority() ? now : -now);
             put(candidate.with(claim(slot, scope, kind, priority, isSeparate)));
@@ -360,6 +361,11 @@ final class Arbiter {
             }
         }
         return new Contest(all);
+    }
+
+    /// A worker's claims must not change what an admin's set has, or has had.
+    private Contest believed(Contest all) {
+        return limits == null ? all.withoutWorkers() : all;
     }
 
     private Contest.Entry entry(NameClaim own) {

@@ -45,6 +45,10 @@ public record Contest(List<Entry> entries) {
             if (byStanding != 0 && (byStanding > 0 ? this : other).claim.isLive()) {
                 return byStanding > 0;
             }
+            if (byStanding != 0
+                    && (standing == Standing.LOCAL || other.standing == Standing.LOCAL)) {
+                return byStanding < 0; // no other node hears of that release
+            }
             int byPriority = Long.compare(claim.priority(), other.claim.priority());
             return byPriority > 0
                     || (byPriority == 0 && !claim.isInherited() && node.compareTo(other.node) < 0);

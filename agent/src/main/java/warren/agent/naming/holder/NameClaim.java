@@ -122,7 +122,7 @@ public record NameClaim(
     /// Whether a name is that of a Compose service.
     ///
     /// @param key see [#key(String)]
-    static boolean isNameOf(String key, ServiceId service) {
+    public static boolean isNameOf(String key, ServiceId service) {
         return !service.equals(ServiceId.NONE)
                 && key.startsWith(service.name()); // both are hashes of a name
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import warren.agent.machine.container.ServiceId;
 import warren.cluster.node.NamedAddress;
+import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.RefusedException;
 
@@ -36,6 +37,21 @@ public record Succession(
                         ? scope(name, others, cluster, request)
                         : known.scope();
         List<Contest.Entry> rivals = others.rivals(scope);
+        if (!request.allClients()
+                && rivals.stream()
+                        .anyMatch(
+                                it ->
+                                        it.standing() == Contest.Standing.WORKER
+                                                && it.claim().scope().isNamesakeOf(scope))) {
+            throw Diagnosis.of(
+                            "another project's container on a worker holds the name "
+                                    + name.slot().name())
+                    .because(
+                            "a worker's name has one holder in all projects, so that project would get this data")
+                    .fix("give one of the two services another name")
+                    .fix("to replace that container for all clients, add `--all-clients`")
+                    .refusal();
+        }
         if (!request.allClients()
                 && (held == null
                         ? staysSeparate(name, scope, rivals, request)

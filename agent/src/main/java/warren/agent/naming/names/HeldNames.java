@@ -2,6 +2,7 @@
 package warren.agent.naming.names;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -112,23 +113,33 @@ final class HeldNames {
         }
         List<Succession> steps = holders.planPromotion(set, request, claims);
         if (map.get().own().isWorker()) {
-            refuseToDisplaceAdmin(steps);
+            checkOnWorker(steps, claims);
         }
         Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));
         holders.promote(steps, claims);
         return result;
     }
 
-    private void refuseToDisplaceAdmin(List<Succession> steps) throws RefusedException {
+    private void checkOnWorker(List<Succession> steps, KnownClaims claims) throws RefusedException {
         for (Succession step : steps) {
-            for (Contest.Entry holder : step.displaced()) {
+            if (step.isSeparate()) {
+                throw RefusedException.of(
+                        "a name that a worker holds has one holder in all projects",
+                        "give the service another name, or use `--all-clients`");
+            }
+            OwnName.Slot slot = step.name().slot();
+            // An admin's container in another project is not displaced, but would win too.
+            List<Contest.Entry> rivals =
+                    new ArrayList<>(claims.table().contest(slot.name(), slot.network()).holders());
+            rivals.addAll(step.displaced());
+            for (Contest.Entry holder : rivals) {
                 if (holder.isAdmin()) {
                     String admin = map.get().name(holder.node());
                     throw Diagnosis.of(
                                     "this node is a worker, and a container on the admin "
                                             + admin
                                             + " holds the name "
-                                            + step.name().slot().name())
+                                            + slot.name())
                             .fix("remove that container first")
                             .fix(
                                     "if "

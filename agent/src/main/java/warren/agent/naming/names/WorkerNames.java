@@ -153,7 +153,7 @@ final class WorkerNames {
         }
         Set<IpAddress> named =
                 visible.stream()
-                        .filter(it -> limits.names().contains(it.name()))
+                        .filter(it -> allowed.contains(it.name()) && !HARMLESS.contains(it.name()))
                         .map(NamedAddress::address)
                         .collect(Collectors.toSet());
         markNamesakes(NamedAddress.ofTitle(worker.name()), published, visible);
@@ -187,9 +187,12 @@ final class WorkerNames {
 
     /// Only an admin's claim may stem from an upgrade, or hold a name for one project alone.
     private static NameClaim withoutPrivileges(NameClaim claim) {
+        // An admin that takes the name over also takes the place of this service.
+        ServiceId scope =
+                NameClaim.isNameOf(claim.key(), claim.scope()) ? claim.scope() : ServiceId.NONE;
         NameClaim.Kind kind = claim.isLive() ? NameClaim.Kind.ALL : NameClaim.Kind.RELEASED;
         long priority = claim.isInherited() ? 1 : claim.priority();
-        return new NameClaim(claim.key(), claim.network(), claim.scope(), kind, priority, false);
+        return new NameClaim(claim.key(), claim.network(), scope, kind, priority, false);
     }
 
     /// A container with its node's name must not look like the node once its other names are
