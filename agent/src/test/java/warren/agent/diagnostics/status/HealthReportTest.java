@@ -299,7 +299,7 @@ class HealthReportTest {
         assertEquals("no-relay", found.code());
         assertEquals(
                 "test the relay from this node: `warren why hub`; if the relay is gone for good, pipe"
-                        + " `warren invite --dial HOST` from both nodes into `warren join -` on a new public host",
+                        + " `warren invite --worker --dial HOST` from each admin into `warren join -` on a new public host",
                 found.remedy());
     }
 }
