@@ -137,7 +137,7 @@ public final class AddressPlan {
     }
 
     private boolean mayUse(ContainerNetwork within) {
-        return limits == null || limits.networks().contains(within.number());
+        return limits == null || limits.hasNetwork(within.number());
     }
 
     private static String outsideLimits(ContainerNetwork within) {

@@ -289,11 +289,6 @@ public final class Gossip {
         return parts.secrets.vouched.containsKey(id);
     }
 
-    /// Whether a worker may believe this node's answer in a join exchange.
-    public boolean isKnownAdmin(IdentityKey node) {
-        return parts.secrets.isKnownAdmin(node);
-    }
-
     /// Sets the nodes that count as members in join exchanges although they have no record. Like
     /// other members, they are dropped when this node adopts a secret from a peer that does not
     /// list them.

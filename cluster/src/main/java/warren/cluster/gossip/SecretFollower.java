@@ -8,7 +8,9 @@ import java.util.stream.Collectors;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.policy.WorkerPolicy;
 import warren.cluster.secret.Epochs;
+import warren.cluster.secret.Rotation;
 import warren.cluster.secret.WorkerChoice;
 
 /// Decides when a worker takes an admin's chain of secrets. Confined to the gossip loop.
@@ -43,9 +45,30 @@ final class SecretFollower {
         users.put(admin, nowNanos);
     }
 
+    /// Whether a node is an admin that may answer this worker's join exchange.
+    boolean isKnownAdmin(IdentityKey key) {
+        MemberEntry entry = roster.get(key.id());
+        return entry != null
+                && entry.record.identity().equals(key)
+                && WorkerPolicy.speaksForSecrets(entry.record);
+    }
+
+    /// Whether it is useless to ask an admin for a secret that this node has declined before.
+    boolean keepsDeclining(
+            Secrets.Declined declined, MemberEntry admin, Epochs ours, long nowNanos) {
+        if (declined.rival()) {
+            return isChainInUse(nowNanos);
+        }
+        // A worker believes more of the admin that has generated its own secret.
+        Rotation last = ours.newest().rotation();
+        return last == null
+                || !last.author().id().equals(admin.id)
+                || declined.holder().id().equals(admin.id);
+    }
+
     /// Whether an admin still uses our newest secret. Pings those admins before they count as
     /// silent, because they may be outside the ring.
-    boolean isChainInUse(long nowNanos) {
+    private boolean isChainInUse(long nowNanos) {
         users.values().removeIf(heard -> nowNanos - heard >= USED_FOR);
         users.forEach(
                 (id, heard) -> {

@@ -80,7 +80,7 @@ public final class Secrets {
     /// @param holder the member that we asked
     /// @param permanent whether the holders reject our secret too
     /// @param rival see [WorkerChoice#RIVAL]
-    private record Declined(NodeRecord holder, long sinceNanos, boolean permanent, boolean rival) {}
+    record Declined(NodeRecord holder, long sinceNanos, boolean permanent, boolean rival) {}
 
     /// See [Gossip#vouchFor].
     final Map<NodeId, IdentityKey> vouched = new HashMap<>();
@@ -241,25 +241,8 @@ public final class Secrets {
 
     private boolean isDeclined(int tag, MemberEntry holder, long nowNanos) {
         Declined it = declined.get(tag);
-        if (it == null || follower == null) {
-            return it != null;
-        }
-        if (it.rival) {
-            return follower.isChainInUse(nowNanos);
-        }
-        // A worker believes more of the admin that has generated its own secret.
-        Rotation last = epochs.newest().rotation();
-        return last == null
-                || !last.author().id().equals(holder.id)
-                || it.holder.id().equals(holder.id);
-    }
-
-    /// Whether a node is an admin that may answer this worker's join exchange.
-    boolean isKnownAdmin(IdentityKey key) {
-        MemberEntry entry = roster.get(key.id());
-        return entry != null
-                && entry.record.identity().equals(key)
-                && WorkerPolicy.speaksForSecrets(entry.record);
+        return it != null
+                && (follower == null || follower.keepsDeclining(it, holder, epochs, nowNanos));
     }
 
     /// A worker's part of [#onJoined]. The admin's member list always replaces the worker's,
@@ -284,7 +267,7 @@ public final class Secrets {
     void onJoined(JoinAction.Joined joined, long nowNanos) {
         Epochs theirs = new Epochs(joined.news().epochs());
         if (follower != null) {
-            if (isKnownAdmin(joined.responder().identity())) {
+            if (follower.isKnownAdmin(joined.responder().identity())) {
                 follow(follower, joined, theirs, nowNanos);
             }
             return;

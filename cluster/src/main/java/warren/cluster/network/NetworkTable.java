@@ -21,12 +21,16 @@ import org.jspecify.annotations.Nullable;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkEntry.Reservation;
 import warren.cluster.network.NetworkEntry.Rule;
+import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.LabelledHash;
 import warren.cluster.node.NodeId;
 
 /// The named networks of a cluster and the networks' access rules: a last-writer-wins map that any
 /// member may write. Immutable.
 public final class NetworkTable {
+    /// The name of the default network.
+    public static final String DEFAULT_NAME = "warren";
+
     /// The most entries of each kind. The oldest are dropped first.
     static final int MAX_PER_KIND = 2048;
 
@@ -87,6 +91,15 @@ public final class NetworkTable {
     /// The oldest network defined on a subnet; null if there is none.
     public @Nullable Definition owner(int subnet) {
         return owners.get(subnet);
+    }
+
+    /// `warren`, the name of a named network, or the subnet of another isolated one.
+    public String title(ContainerNetwork network) {
+        if (network.isCommon()) {
+            return DEFAULT_NAME;
+        }
+        Definition named = owner(network.number());
+        return named == null ? network.toString() : named.name();
     }
 
     /// The older network that has the same subnet as `network`, and so disables `network`; null if

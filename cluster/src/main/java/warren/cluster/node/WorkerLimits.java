@@ -24,21 +24,23 @@ import warren.net.IpPrefix;
 /// ```
 ///
 /// @param overlay the cluster's, so that a record can be checked without further knowledge
-/// @param networks [ContainerNetwork#number]s
-/// @param networkNames by number, the [#hash] of each network's name at the time of the invitation.
-///     A subnet that later gets another name must not be open to the worker
+/// @param networks for each [ContainerNetwork#number], the [#hash] of the network's name at the
+///     time of the invitation, or [#UNNAMED]. A subnet that later gets another name must not be
+///     open to the worker
 /// @param names the container names that other nodes accept from the worker
 /// @param shares whether the worker may publish labels for discovery
 /// @param devices what the names of its devices end with, after a dot; null if it may have none
 public record WorkerLimits(
         OverlayNetwork overlay,
-        Set<Integer> networks,
-        Map<Integer, Integer> networkNames,
+        Map<Integer, Integer> networks,
         Set<String> names,
         boolean shares,
         @Nullable String devices) {
     /// The most bytes of all names, with a comma between two names.
     public static final int MAX_NAMES_LENGTH = 128;
+
+    /// The hash of the default network, and of a subnet without a name.
+    public static final int UNNAMED = 0;
 
     /// Leaves a record room for endpoints and claims.
     private static final int MAX_NETWORKS = 16;
@@ -48,15 +50,14 @@ public record WorkerLimits(
     private static final int SHARES = 2;
 
     public WorkerLimits {
-        networks = Set.copyOf(networks);
-        networkNames = Map.copyOf(networkNames);
+        networks = Map.copyOf(networks);
         names = Set.copyOf(names);
         if (networks.size() > MAX_NETWORKS) {
             throw new IllegalArgumentException(
                     "a worker may use at most " + MAX_NETWORKS + " networks");
         }
         int last = overlay.separate() == null ? 0 : MAX_NETWORK;
-        if (networks.stream().anyMatch(it -> it < 0 || it > last)) {
+        if (networks.keySet().stream().anyMatch(it -> it < 0 || it > last)) {
             throw new IllegalArgumentException("the cluster has no such network");
         }
         if (!names.stream().allMatch(NamedAddress::isName)
@@ -69,16 +70,6 @@ public record WorkerLimits(
         }
     }
 
-    /// For networks that have no names.
-    public WorkerLimits(
-            OverlayNetwork overlay,
-            Set<Integer> networks,
-            Set<String> names,
-            boolean shares,
-            @Nullable String devices) {
-        this(overlay, networks, Map.of(), names, shares, devices);
-    }
-
     /// From 1 to 65,535. Only admins name networks, so this has to detect only mistakes.
     public static int hash(String network) {
         return 1 + Math.floorMod(network.hashCode(), 0xffff);
@@ -86,13 +77,17 @@ public record WorkerLimits(
 
     /// Whether the worker may use an isolated subnet, but not as the network with this name.
     public boolean conflictsWith(int subnet, String network) {
-        return networks.contains(subnet) && networkNames.getOrDefault(subnet, 0) != hash(network);
+        return networks.getOrDefault(subnet, hash(network)) != hash(network);
+    }
+
+    public boolean hasNetwork(int number) {
+        return networks.containsKey(number);
     }
 
     /// Whether the claim is valid, and inside one of the worker's networks.
     public boolean allows(Claim claim) {
         return overlay.admits(claim)
-                && networks.contains(overlay.around(claim.prefix().address()).number());
+                && hasNetwork(overlay.around(claim.prefix().address()).number());
     }
 
     /// Whether a name is listed, or is that of one of the worker's devices.
@@ -108,13 +103,13 @@ public record WorkerLimits(
     /// Equal limits have equal bytes.
     public byte[] toBytes() {
         BitSet bits = new BitSet();
-        networks.forEach(bits::set);
+        networks.keySet().forEach(bits::set);
         byte[] mask = bits.toByteArray();
         byte[] gateway = devices == null ? new byte[0] : devices.getBytes(US_ASCII);
         WireWriter hashes = new WireWriter();
         bits.stream()
                 .filter(it -> it > 0)
-                .forEach(it -> hashes.u16(networkNames.getOrDefault(it, 0)));
+                .forEach(it -> hashes.u16(networks.getOrDefault(it, UNNAMED)));
         return new WireWriter()
                 .u8((overlay.flat() ? FLAT : 0) | (shares ? SHARES : 0))
                 .put(overlay.prefix())
@@ -135,9 +130,8 @@ public record WorkerLimits(
         byte[] address = in.take(4);
         int length = in.u8();
         BitSet mask = BitSet.valueOf(in.take(in.u8()));
-        Map<Integer, Integer> hashes = new HashMap<>();
-        mask.stream().filter(it -> it > 0).forEach(it -> hashes.put(it, in.u16()));
-        hashes.values().removeIf(it -> it == 0);
+        Map<Integer, Integer> networks = new HashMap<>();
+        mask.stream().forEach(it -> networks.put(it, it == 0 ? UNNAMED : in.u16()));
         String gateway = new String(in.take(in.u8()), US_ASCII);
         String names = new String(in.take(in.remaining()), US_ASCII);
         if (in.failed()) {
@@ -149,8 +143,7 @@ public record WorkerLimits(
                             new OverlayNetwork(
                                     new IpPrefix(IpAddress.of(address), length),
                                     (flags & FLAT) != 0),
-                            mask.stream().boxed().collect(Collectors.toSet()),
-                            hashes,
+                            networks,
                             names.isEmpty() ? Set.of() : Set.copyOf(List.of(names.split(",", -1))),
                             (flags & SHARES) != 0,
                             gateway.isEmpty() ? null : gateway);

@@ -51,8 +51,7 @@ public final class WorkerPolicy {
         TEST,
         /// Answer the message, but do not conclude from it that this node is up to date.
         ANSWER_ONLY,
-        /// Answer only about the worker's own paths and networks.
-        CONFINE,
+
         IGNORE
     }
 
@@ -61,8 +60,7 @@ public final class WorkerPolicy {
             return Decision.ACCEPT;
         }
         return switch (input) {
-            case PROBE, SYNC, NAME_PAGE, RESPONSE -> Decision.ACCEPT;
-            case REQUEST -> Decision.CONFINE;
+            case PROBE, SYNC, NAME_PAGE, REQUEST, RESPONSE -> Decision.ACCEPT;
             case DIGEST -> Decision.ANSWER_ONLY;
             case NETWORK_ENTRIES -> Decision.ASK_ADMIN;
             case CONNECTION_TEST, INVENTORY -> Decision.IGNORE;
@@ -88,7 +86,7 @@ public final class WorkerPolicy {
         return limits == null
                 || (container != null
                         && limits.overlay().prefix().contains(container)
-                        && limits.networks().contains(limits.overlay().around(container).number()));
+                        && limits.hasNetwork(limits.overlay().around(container).number()));
     }
 
     /// Whether a member's labels may configure proxies.

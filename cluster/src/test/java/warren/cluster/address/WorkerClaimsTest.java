@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -112,7 +113,7 @@ final class WorkerClaimsTest {
 
     @Test
     void aWorkerClaimsOnlyInItsNetworks() {
-        var limits = new WorkerLimits(NETWORK, Set.of(1), Set.of(), false, null);
+        var limits = new WorkerLimits(NETWORK, Map.of(1, 0), Set.of(), false, null);
         worker.limitTo(limits);
         worker.prepare(List.of(), 0);
         for (Allocation outside :

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -29,7 +30,8 @@ import warren.net.IpPrefix;
 /// Root on a worker of a [MemoryCluster]: it has the node's keys, and sends whatever it likes.
 final class HostileWorker {
     static final WorkerLimits WIDER =
-            new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0, 1, 2), Set.of("db"), true, "vps");
+            new WorkerLimits(
+                    OverlayNetwork.DEFAULT, Map.of(0, 0, 1, 0, 2, 0), Set.of("db"), true, "vps");
 
     /// Everything that an admin has sent in a join exchange of this class.
     final List<JoinAction.Joined> welcomes = new ArrayList<>();

@@ -33,6 +33,7 @@ import warren.cluster.node.Nodes;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.RecordJudge;
 import warren.cluster.node.WorkerLimits;
+import warren.cluster.policy.WorkerPolicy;
 import warren.cluster.secret.Epoch;
 import warren.cluster.secret.EpochSecret;
 import warren.cluster.secret.Eviction;
@@ -358,7 +359,7 @@ public final class MemoryNode {
                         gossip().own(),
                         cluster.random(),
                         _ -> null);
-        initiator.believe(inviter == null ? gossip()::isKnownAdmin : inviter::equals);
+        initiator.believe(inviter == null ? this::isAdmin : inviter::equals);
         List<JoinAction> result =
                 JoinPipe.run(initiator, at.responder(), install -> at.admit(install, this), middle);
         for (JoinAction step : result) {
@@ -710,5 +711,11 @@ public final class MemoryNode {
         public List<KnownNode> known() {
             return gossip().known();
         }
+    }
+
+    private boolean isAdmin(IdentityKey node) {
+        return gossip().known().stream()
+                .map(KnownNode::record)
+                .anyMatch(it -> it.identity().equals(node) && WorkerPolicy.speaksForSecrets(it));
     }
 }

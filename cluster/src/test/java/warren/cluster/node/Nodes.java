@@ -2,6 +2,7 @@
 package warren.cluster.node;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import warren.cluster.secret.ClusterSecret;
@@ -13,7 +14,8 @@ public final class Nodes {
     public static final ClusterId CLUSTER = ClusterId.parse("0123456789");
 
     public static final WorkerLimits LIMITS =
-            new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0, 1), Set.of("proxy"), false, null);
+            new WorkerLimits(
+                    OverlayNetwork.DEFAULT, Map.of(0, 0, 1, 0), Set.of("proxy"), false, null);
 
     private Nodes() {}
 

@@ -24,8 +24,12 @@ final class WorkerRecordTest {
     private static final WorkerLimits LARGEST =
             new WorkerLimits(
                     OverlayNetwork.DEFAULT,
-                    IntStream.rangeClosed(49, 64).boxed().collect(Collectors.toSet()),
-                    Map.of(64, WorkerLimits.hash("ci")),
+                    IntStream.rangeClosed(49, 64)
+                            .boxed()
+                            .collect(
+                                    Collectors.toMap(
+                                            it -> it,
+                                            it -> it == 64 ? WorkerLimits.hash("ci") : 0)),
                     Set.of("a".repeat(63), "b".repeat(62), "c"),
                     true,
                     "d".repeat(63));
@@ -89,10 +93,14 @@ final class WorkerRecordTest {
                 List.of(Set.of("*"), Set.of("a,b"), Set.of("a".repeat(63), "b".repeat(63), "c"))) {
             assertThrows(
                     IllegalArgumentException.class,
-                    () -> new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(0), names, false, null));
+                    () ->
+                            new WorkerLimits(
+                                    OverlayNetwork.DEFAULT, Map.of(0, 0), names, false, null));
         }
         assertThrows(
                 IllegalArgumentException.class,
-                () -> new WorkerLimits(OverlayNetwork.DEFAULT, Set.of(65), Set.of(), false, null));
+                () ->
+                        new WorkerLimits(
+                                OverlayNetwork.DEFAULT, Map.of(65, 0), Set.of(), false, null));
     }
 }
