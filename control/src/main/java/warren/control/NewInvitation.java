@@ -18,10 +18,6 @@ public record NewInvitation(
         List<String> warnings,
         @Nullable WorkerRights worker)
         implements Message {
-    public NewInvitation forWorker(WorkerRights rights) {
-        return new NewInvitation(invitation, id, expires, uses, warnings, rights);
-    }
-
     @Override
     public String toString() {
         return "NewInvitation[invitation=(redacted), id=" + id + "]";

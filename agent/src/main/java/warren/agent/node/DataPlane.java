@@ -160,7 +160,11 @@ final class DataPlane implements Feature {
         networks = new NetworkStep(core, rules);
         reconciler = newReconciler(containerStep);
         attachments = new Attachments(core, containerStep, reconciler, access, names);
-        core.socket().subscribe(GrantMessage::parse, GrantMessage::input, reconciler::receive);
+        core.socket()
+                .subscribe(
+                        GrantMessage::parse,
+                        GrantMessage::input,
+                        (sender, message) -> reconciler.receive(sender.address(), message));
         gossip.names().onChange(reconciler::namesChanged);
         gossip.networks().onChange(this::networksChanged);
         ruleProgress = new RuleProgress(core, reconciler, rules, grants);

@@ -12,7 +12,6 @@ import warren.agent.base.store.NodeSettings;
 import warren.agent.membership.join.SecretFile;
 import warren.agent.membership.join.SecretFileExpiry;
 import warren.agent.node.setup.Credential;
-import warren.agent.node.setup.JoinCause;
 import warren.agent.node.setup.RepeatedJoin;
 import warren.cluster.join.SecretLifetime;
 import warren.cluster.node.NodeId;
@@ -111,11 +110,7 @@ record MembershipRoutes(Daemon daemon) {
     }
 
     private Outcome<Membership> join(JoinRequest request, boolean ifNeeded) throws IOException {
-        try {
-            return join(request, Credential.of(request.token()), ifNeeded);
-        } catch (RefusedException e) {
-            throw JoinCause.keepRole(e, request.token());
-        }
+        return join(request, Credential.of(request.token()), ifNeeded);
     }
 
     private Outcome<Membership> join(JoinRequest request, Credential kind, boolean ifNeeded)

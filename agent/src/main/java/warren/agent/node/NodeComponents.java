@@ -103,7 +103,7 @@ final class NodeComponents {
                         new AgentSocket(
                                 host,
                                 NodeAddress.of(cluster.id(), node.identity().id()),
-                                it -> map.get().recordAt(it)));
+                                it -> map.get().memberAt(it)));
         dataPlane = new DataPlane(core, attacher);
         reconciler = dataPlane.reconciler;
 

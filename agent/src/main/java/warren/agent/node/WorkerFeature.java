@@ -2,11 +2,11 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import warren.agent.machine.device.Device;
 import warren.agent.membership.feature.Feature;
 import warren.agent.membership.feature.NodeCore;
@@ -14,7 +14,7 @@ import warren.agent.membership.feature.Registry;
 import warren.agent.membership.invitation.Invitations;
 import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.names.Names;
-import warren.agent.naming.names.WorkerReports;
+import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.Capability;
 import warren.cluster.node.NamedAddress;
@@ -38,13 +38,10 @@ record WorkerFeature(NodeCore core, Invitations invitations, NetworkChoice choic
 
     private NewInvitation invite(WorkerInviteRequest request) throws IOException {
         requireUpgradedMembers();
-        WorkerLimits limits = limits(request.rights());
-        return invitations
-                .createForWorker(
-                        new InviteRequest(request.ttlSeconds(), request.uses()),
-                        request.dial(),
-                        limits)
-                .forWorker(WorkerReports.rights(limits, core.gossip().networks().table()));
+        return invitations.create(
+                new InviteRequest(request.ttlSeconds(), request.uses()),
+                request.dial(),
+                limits(request.rights()));
     }
 
     /// An older node would never know the worker.
@@ -66,16 +63,16 @@ record WorkerFeature(NodeCore core, Invitations invitations, NetworkChoice choic
     private WorkerLimits limits(WorkerRights rights) throws IOException {
         var _ = core.gossip().networks().awaitTable();
         NetworkTable table = core.gossip().networks().table();
-        Set<Integer> networks = new HashSet<>(rights.networks().isEmpty() ? Set.of(0) : Set.of());
-        for (String name : rights.networks()) {
-            networks.add(choice.parse(name).number());
+        Map<Integer, Integer> networks = new HashMap<>();
+        if (rights.networks().isEmpty()) {
+            networks.put(0, WorkerLimits.UNNAMED);
         }
-        Map<Integer, Integer> networkNames =
-                table.definitions().stream()
-                        .filter(it -> networks.contains(it.subnet()) && table.conflict(it) == null)
-                        .collect(
-                                Collectors.toMap(
-                                        it -> it.subnet(), it -> WorkerLimits.hash(it.name())));
+        for (String name : rights.networks()) {
+            int subnet = choice.parse(name).number();
+            NetworkEntry.Definition named = table.owner(subnet);
+            networks.put(
+                    subnet, named == null ? WorkerLimits.UNNAMED : WorkerLimits.hash(named.name()));
+        }
         Set<String> names = new HashSet<>();
         for (String name : rights.names()) {
             names.add(name(name, "--names"));
@@ -83,12 +80,7 @@ record WorkerFeature(NodeCore core, Invitations invitations, NetworkChoice choic
         String devices = rights.devices() == null ? null : gateway(rights.devices());
         try {
             return new WorkerLimits(
-                    core.cluster().network(),
-                    networks,
-                    networkNames,
-                    names,
-                    rights.share(),
-                    devices);
+                    core.cluster().network(), networks, names, rights.share(), devices);
         } catch (IllegalArgumentException e) {
             throw RefusedException.of(
                     String.valueOf(e.getMessage()), "list fewer names or networks");

@@ -156,9 +156,11 @@ public final class FirewallStep {
 
     /// Notes that the tunnel has exactly the peers of this map, and returns whether that changes
     /// the ruleset.
+    @SuppressWarnings("ReferenceEquality") // a view is replaced when it changes
     boolean peersUpdated(NetworkMap map) {
+        boolean isKnown = inTunnel != null && inTunnel.view() == map.view();
         inTunnel = map.hasWorkers() ? map : null;
-        return !Objects.equals(admins(map), loadedAdmins);
+        return !isKnown && !Objects.equals(admins(map), loadedAdmins);
     }
 
     /// The ruleset changes before the tunnel does. Until then, the tunnel still accepts a worker

@@ -261,8 +261,8 @@ final class EvictionEndsDamageTest {
     /// Replaces the socket on which the malicious member's agent would answer requests.
     private AgentSocket takeOverSocket() throws IOException {
         bad.components().core.socket().close();
-        NodeRecord anyone = bad.saved().own();
-        var socket = new AgentSocket(bad.host(), bad.nodeAddress(), _ -> anyone);
+        var map = bad.components().core.map();
+        var socket = new AgentSocket(bad.host(), bad.nodeAddress(), it -> map.get().memberAt(it));
         socket.start();
         agents.pass(Duration.ZERO);
         return socket;

@@ -43,7 +43,10 @@ final class ExtremeDescriptions {
         description = Objects.requireNonNull(EncodedDescription.of(content.encode()));
         own.set(List.of(description));
         kinds.expect(DescriptionMessage.class);
-        socket.subscribe(it -> it, _ -> WorkerPolicy.Input.RESPONSE, this::receive);
+        socket.subscribe(
+                it -> it,
+                _ -> WorkerPolicy.Input.RESPONSE,
+                (from, it) -> receive(from.address(), it));
     }
 
     /// @param victim has the same [#description]

@@ -80,7 +80,10 @@ final class ExtremeDiagnostics {
             texts.addAll(List.of(agent.name(), agent.container().toString(), ids.getLast()));
         }
         kinds.expect(Ask.class);
-        socket.subscribe(it -> it, _ -> WorkerPolicy.Input.RESPONSE, this::receive);
+        socket.subscribe(
+                it -> it,
+                _ -> WorkerPolicy.Input.RESPONSE,
+                (from, it) -> receive(from.address(), it));
     }
 
     /// Sends one request that the victim must answer, and one with arbitrary arguments.

@@ -80,9 +80,11 @@ final class ExtremeJoins {
         new JoinDialer(
                         bad.host(),
                         cluster,
-                        (ClusterSecret) target.secrets().getFirst(),
+                        target.secrets().getFirst(),
                         joiner,
                         _ -> null,
+                        null,
+                        _ -> true,
                         null)
                 .join(JoinAddress.tcp(Rejoiner.addresses(target.own())), _ -> record);
         kinds.handled(JoinMessage.Present.class);

@@ -196,7 +196,7 @@ class LostStateTest {
                     a.components()
                             .joins
                             .invitations
-                            .createForWorker(new InviteRequest(null, null), null, Nodes.LIMITS);
+                            .create(new InviteRequest(null, null), null, Nodes.LIMITS);
             case "invitation-dials" ->
                     a.daemon()
                             .call(

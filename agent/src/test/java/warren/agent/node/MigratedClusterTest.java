@@ -29,7 +29,7 @@ import warren.agent.base.store.StateSamples;
 import warren.agent.membership.join.Rejoiner;
 import warren.cluster.join.JoinToken;
 import warren.cluster.node.FastCurves;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.Epoch;
 import warren.cluster.store.PendingPeer;
 import warren.control.AttachRequest;
 import warren.control.InviteRequest;
@@ -111,7 +111,7 @@ final class MigratedClusterTest {
         String token =
                 new JoinToken(
                                 seed.cluster().id(),
-                                (ClusterSecret) seed.secrets().getFirst(),
+                                new Epoch(seed.secrets().getFirst(), null).clusterSecret(),
                                 Rejoiner.addresses(seed.own()))
                         .encode();
         JoinRequest request = new JoinRequest(token, "new", List.of(), false, null, null);

@@ -223,6 +223,8 @@ class TwoAgentsTest {
                         token.secret(),
                         impostor,
                         _ -> null,
+                        null,
+                        _ -> true,
                         null);
         try (NetworkNamespace outside = NetworkNamespace.open(outsider.machine().network())) {
             JoinDialer.Welcome _ =

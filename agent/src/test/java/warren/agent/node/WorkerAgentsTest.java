@@ -84,7 +84,7 @@ final class WorkerAgentsTest {
         return admin.components()
                 .joins
                 .invitations
-                .createForWorker(new InviteRequest(null, null), null, limits);
+                .create(new InviteRequest(null, null), null, limits);
     }
 
     private Agent join(String name, NewInvitation invitation) throws IOException {

@@ -79,7 +79,7 @@ public final class DiagnosticTransport {
                         DiagnosticDatagram.isResponse(it)
                                 ? WorkerPolicy.Input.RESPONSE
                                 : WorkerPolicy.Input.REQUEST,
-                this::receive);
+                (sender, datagram) -> receive(sender.address(), datagram));
     }
 
     /// Sends a request, and repeats it until the response arrives. Blocks the calling thread.

@@ -17,8 +17,8 @@ import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.member.Keyring;
 import warren.agent.membership.member.SecretRotator;
+import warren.agent.membership.member.WorkerRoles;
 import warren.agent.membership.peer.PathLoop;
-import warren.agent.naming.names.WorkerReports;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -61,7 +61,7 @@ public record StatusReport(
                 NodeAddress.of(cluster.id(), own.id()).toString(),
                 false,
                 false,
-                WorkerReports.rights(own, core.gossip().networks().table()));
+                WorkerRoles.rights(own, core.gossip().networks().table()));
     }
 
     public Status status(HealthReport health, KeyStatus key) {
@@ -79,7 +79,7 @@ public record StatusReport(
                         texts(own.content().endpoints()),
                         NodeRecord.currentVersion(),
                         VersionReport.capabilities(own),
-                        WorkerReports.rights(own, core.gossip().networks().table()));
+                        WorkerRoles.rights(own, core.gossip().networks().table()));
         List<ContainerStatus> containers =
                 now.local().containers().stream()
                         .sorted(Comparator.comparing(Container::title))
@@ -218,7 +218,7 @@ public record StatusReport(
                 peer.pathInfo(now),
                 forgetAfter == null ? null : (Long) forgetAfter.toSeconds(),
                 record.entryPoint() != null,
-                WorkerReports.rights(record, core.gossip().networks().table()));
+                WorkerRoles.rights(record, core.gossip().networks().table()));
     }
 
     private static List<String> texts(List<?> values) {

@@ -165,7 +165,7 @@ record SubnetUsage(
     }
 
     private boolean isOfWorkers(int subnet) {
-        return workers(it -> it.networks().contains(subnet)).findAny().isPresent();
+        return workers(it -> it.hasNetwork(subnet)).findAny().isPresent();
     }
 
     /// Includes forgotten workers, which may return.

@@ -46,30 +46,34 @@ public record WorkerRules(@Nullable List<IpPrefix> admins, List<IpAddress> openT
                     openMachines.stream().map(NftScript::quote));
             script.add(Hook.EARLY_FORWARD, "oifname @wr_open_machines " + REFUSE);
         }
-        sets().forEach(
-                        (name, prefixes) ->
-                                script.set(
-                                        name,
-                                        "typeof "
-                                                + NftScript.family(prefixes.getFirst())
-                                                + " saddr",
-                                        prefixes.stream().map(IpPrefix::address)));
-        returnForAdmins(script, "wr_admins_only", "saddr");
+        Map<String, List<IpPrefix>> sets = sets();
+        sets.forEach(
+                (name, prefixes) ->
+                        script.set(
+                                name,
+                                "typeof " + NftScript.family(prefixes.getFirst()) + " saddr",
+                                prefixes.stream().map(IpPrefix::address)));
+        returnFor(sets, script, "wr_admins_only", "saddr");
         script.add("wr_admins_only", "$refuse");
     }
 
     /// Lets a packet leave a chain if its source or destination is an admin's address.
     void returnForAdmins(NftScript script, String chain, String field) {
-        sets().forEach(
-                        (name, prefixes) ->
-                                script.add(
-                                        chain,
-                                        "%s %s%s @%s return"
-                                                .formatted(
-                                                        NftScript.family(prefixes.getFirst()),
-                                                        field,
-                                                        mask(prefixes.getFirst()),
-                                                        name)));
+        returnFor(sets(), script, chain, field);
+    }
+
+    private static void returnFor(
+            Map<String, List<IpPrefix>> sets, NftScript script, String chain, String field) {
+        sets.forEach(
+                (name, prefixes) ->
+                        script.add(
+                                chain,
+                                "%s %s%s @%s return"
+                                        .formatted(
+                                                NftScript.family(prefixes.getFirst()),
+                                                field,
+                                                mask(prefixes.getFirst()),
+                                                name)));
     }
 
     /// A set for each prefix length, because prefixes may overlap and intervals may not.

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import warren.cluster.node.NodeRecord;
+import warren.cluster.node.Member;
 import warren.cluster.policy.WorkerPolicy;
 import warren.net.IpAddress;
 
@@ -18,14 +18,13 @@ public final class AgentSocket implements AutoCloseable {
     public static final int PORT = 822;
 
     private final List<GossipSocket.Receiver> receivers = new CopyOnWriteArrayList<>();
-    private final Function<IpAddress, @Nullable NodeRecord> members;
+    private final Function<IpAddress, @Nullable Member> members;
     private final OverlaySocket socket;
     private final Loop loop;
 
     /// @param own this node's address
-    /// @param members finds the record of the node at an address
-    public AgentSocket(
-            Host host, IpAddress own, Function<IpAddress, @Nullable NodeRecord> members) {
+    /// @param members finds the node at an address
+    public AgentSocket(Host host, IpAddress own, Function<IpAddress, @Nullable Member> members) {
         this.members = members;
         GossipSocket.Receiver toAll =
                 (from, bytes) -> receivers.forEach(it -> it.onDatagram(from, bytes));
@@ -41,16 +40,15 @@ public final class AgentSocket implements AutoCloseable {
     public <M> void subscribe(
             Function<byte[], @Nullable M> parser,
             Function<M, WorkerPolicy.Input> kind,
-            BiConsumer<IpAddress, M> handler) {
+            BiConsumer<Member, M> handler) {
         receivers.add(
                 (from, datagram) -> {
                     M message = parser.apply(datagram);
-                    NodeRecord sender = message == null ? null : members.apply(from);
+                    Member sender = message == null ? null : members.apply(from);
                     if (message != null
                             && sender != null
-                            && WorkerPolicy.decide(sender, kind.apply(message))
-                                    != WorkerPolicy.Decision.IGNORE) {
-                        handler.accept(from, message);
+                            && WorkerPolicy.accepts(sender.record(), kind.apply(message))) {
+                        handler.accept(sender, message);
                     }
                 });
     }

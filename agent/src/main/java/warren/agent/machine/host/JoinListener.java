@@ -53,7 +53,7 @@ final class JoinListener implements JoinPort {
     private static final Duration REAP_PERIOD = Duration.ofSeconds(1);
 
     /// The longest message of a joining node is its record with a proof.
-    private static final int CHUNK = 2 << 10;
+    static final int CHUNK = 2 << 10;
 
     private final ServerSocket server;
     private final JoinHandler handler;
@@ -185,7 +185,11 @@ final class JoinListener implements JoinPort {
                 JoinRelay relay = handler.relay();
                 JoinResponder responder = relay == null ? handler.responder() : null) {
             if (relay != null) {
-                forward(socket, relay, source);
+                // The connection stays pending, and so is closed at its deadline.
+                relay.serve(
+                        socket.getInputStream(),
+                        socket.getOutputStream(),
+                        () -> limiter.forward(source, System.nanoTime()));
             } else if (responder != null) {
                 exchange = new Exchange(socket, responder, source, deadlineNanos);
                 exchange.run();
@@ -199,19 +203,6 @@ final class JoinListener implements JoinPort {
             connections.remove(socket);
         }
         return exchange != null && exchange.began;
-    }
-
-    /// The connection stays pending, and so is closed at its deadline or if there are too many.
-    private void forward(Socket socket, JoinRelay relay, IpAddress source) throws IOException {
-        byte[] chunk = new byte[CHUNK];
-        int read = socket.getInputStream().read(chunk);
-        if (read >= 0 && !limiter.forward(source, System.nanoTime())) {
-            BusySignal.send(socket.getOutputStream());
-            return;
-        }
-        while (read >= 0 && !relay.onBytes(Arrays.copyOf(chunk, read), socket.getOutputStream())) {
-            read = socket.getInputStream().read(chunk);
-        }
     }
 
     private void logFailure(IpAddress source, @Nullable String reason) {

@@ -3,7 +3,10 @@ package warren.agent.machine.host;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.join.ForwardedJoin;
 import warren.cluster.node.NodeId;
@@ -24,6 +27,21 @@ public final class JoinRelay implements Closeable {
 
     public JoinRelay(Admins admins) {
         this.admins = admins;
+    }
+
+    /// Forwards a whole exchange. Blocks.
+    ///
+    /// @param isWithinRate asked once, when the first bytes have arrived
+    void serve(InputStream in, OutputStream out, BooleanSupplier isWithinRate) throws IOException {
+        byte[] chunk = new byte[JoinListener.CHUNK];
+        int read = in.read(chunk);
+        if (read >= 0 && !isWithinRate.getAsBoolean()) {
+            BusySignal.send(out);
+            return;
+        }
+        while (read >= 0 && !onBytes(Arrays.copyOf(chunk, read), out)) {
+            read = in.read(chunk);
+        }
     }
 
     /// Forwards what the joining node has sent, and writes the admin's answer to `out`. Blocks.

@@ -20,6 +20,7 @@ import warren.agent.membership.feature.Registry;
 import warren.agent.membership.join.Rejoiner;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.member.Keyring;
+import warren.agent.membership.member.WorkerRoles;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
@@ -95,20 +96,19 @@ public final class Invitations implements InvitationIssuer, Feature {
     }
 
     private NewInvitation createDialed(DialRequest request) throws IOException {
-        HostPort target = dialer.parseTarget(request.dial());
-        NewInvitation created = create(new InviteRequest(request.ttlSeconds(), 1), target, null);
-        dialHolders();
-        return created;
+        return create(new InviteRequest(request.ttlSeconds(), 1), request.dial(), null);
     }
 
     /// @param dial see [DialRequest]; null if the holder connects
-    public NewInvitation createForWorker(
-            InviteRequest request, @Nullable String dial, WorkerLimits limits) throws IOException {
+    /// @param limits null to admit admins
+    public NewInvitation create(
+            InviteRequest request, @Nullable String dial, @Nullable WorkerLimits limits)
+            throws IOException {
         if (dial != null && Objects.requireNonNullElse(request.uses(), 1) != 1) {
             throw RefusedException.of("an invitation with dial admits one node", "omit uses");
         }
         NewInvitation created =
-                create(request, dial == null ? null : dialer.parseTarget(dial), limits);
+                issue(request, dial == null ? null : dialer.parseTarget(dial), limits);
         dialHolders();
         return created;
     }
@@ -128,8 +128,7 @@ public final class Invitations implements InvitationIssuer, Feature {
     }
 
     /// @param target the host to dial; null if the holder connects
-    /// @param limits null to admit admins
-    private synchronized NewInvitation create(
+    private synchronized NewInvitation issue(
             InviteRequest request, @Nullable HostPort target, @Nullable WorkerLimits limits)
             throws IOException {
         long ttl =
@@ -176,7 +175,7 @@ public final class Invitations implements InvitationIssuer, Feature {
                 expires,
                 uses,
                 target == null ? natWarning() : List.of(),
-                null);
+                limits == null ? null : WorkerRoles.rights(limits, gossip.networks().table()));
     }
 
     /// @throws RefusedException if no node could join through this one
@@ -337,11 +336,9 @@ public final class Invitations implements InvitationIssuer, Feature {
     private boolean hasLostNetwork(IssuedInvitation entry) {
         WorkerLimits limits = entry.limits();
         return limits != null
-                && gossip.networks().table().definitions().stream()
-                        .anyMatch(
-                                it ->
-                                        limits.conflictsWith(it.subnet(), it.name())
-                                                && gossip.networks().table().conflict(it) == null);
+                && limits.networks().keySet().stream()
+                        .map(gossip.networks().table()::owner)
+                        .anyMatch(it -> it != null && limits.conflictsWith(it.subnet(), it.name()));
     }
 
     private static Stream<NodeId> evictedNodes(Keyring keys) {

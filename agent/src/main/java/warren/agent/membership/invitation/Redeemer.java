@@ -147,7 +147,10 @@ public final class Redeemer {
             case Redemption.Denied denied -> {
                 directory.delete(NodeFiles.PENDING_JOIN);
                 throw refused(
-                        denied.message(), "create another with `warren invite` on an admin", false);
+                        denied.message(),
+                        "create another with `warren invite%s` on an admin"
+                                .formatted(invitation.isForWorker() ? " --worker" : ""),
+                        false);
             }
         };
     }

@@ -20,7 +20,6 @@ import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
-import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.EpochSecret;
 import warren.net.IpAddress;
 import warren.net.limit.CounterCeiling;
@@ -40,17 +39,6 @@ public record JoinDialer(
         @Nullable NodeRecord newerRecord,
         Predicate<IdentityKey> admins,
         @Nullable Invitation invitation) {
-    /// The dialer of an admin, to which only other admins can answer.
-    public JoinDialer(
-            Host host,
-            ClusterId cluster,
-            ClusterSecret secret,
-            Identity identity,
-            JoinInitiator.Objection objection,
-            @Nullable NodeRecord newerRecord) {
-        this(host, cluster, secret, identity, objection, newerRecord, _ -> true, null);
-    }
-
     /// A member's answer, and where it was reached.
     ///
     /// @param responder see [JoinAddress.Target#address]

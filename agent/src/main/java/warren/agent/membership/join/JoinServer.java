@@ -19,13 +19,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.store.SavedNode;
 import warren.agent.machine.host.Host;
-import warren.agent.machine.host.JoinConnection;
 import warren.agent.machine.host.JoinHandler;
 import warren.agent.machine.host.JoinPort;
 import warren.agent.machine.host.JoinRelay;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.member.MemberListener;
-import warren.cluster.join.ForwardedJoin;
 import warren.cluster.join.Invitation;
 import warren.cluster.join.InvitationId;
 import warren.cluster.join.InvitationIssuer;
@@ -38,7 +36,6 @@ import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterDescriptor;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.KnownNode;
-import warren.cluster.node.Member;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WorkerLimits;
@@ -189,32 +186,7 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
 
     @Override
     public @Nullable JoinRelay relay() {
-        return node.own().isWorker() ? new JoinRelay(this::dialAdmin) : null;
-    }
-
-    private JoinConnection dialAdmin(@Nullable NodeId wanted) throws IOException {
-        List<Member> admins =
-                (wanted == null ? gossip.view().alive() : gossip.view().listed())
-                        .stream()
-                                .filter(
-                                        it ->
-                                                !it.record().isWorker()
-                                                        && (wanted == null
-                                                                || it.id().equals(wanted)))
-                                .toList();
-        if (admins.isEmpty()) {
-            throw new IOException("this worker reaches no admin that could answer");
-        }
-        Member admin = admins.get(host.random().nextInt(admins.size()));
-        JoinConnection connection =
-                host.dial(admin.address().toInetAddress(), admin.record().content().joinPort());
-        try {
-            connection.write(ForwardedJoin.preface(admin.id()));
-        } catch (IOException e) {
-            connection.close();
-            throw e;
-        }
-        return connection;
+        return node.own().isWorker() ? new JoinRelay(new AdminDialer(host, gossip)) : null;
     }
 
     private Redemption redeem(InvitationId id, NodeId holder) {

@@ -49,7 +49,7 @@ final class ClaimIndex {
                         own.isWorker(),
                         claims(own),
                         view.members());
-        if (view.members().stream().anyMatch(it -> it.record().isWorker())) {
+        if (view.hasWorkers()) {
             Stream.concat(Stream.of(own), view.listed().stream().map(Member::record))
                     .filter(it -> !it.isWorker())
                     .flatMap(it -> owned(it).stream())

@@ -83,7 +83,7 @@ public final class NetworkMap {
                 all.stream().collect(Collectors.toUnmodifiableMap(Member::id, it -> it)),
                 view.listed(),
                 all.stream().filter(it -> it.state() != MemberState.LEFT).toList(),
-                all.stream().anyMatch(it -> it.record().isWorker()),
+                view.hasWorkers(),
                 claims);
     }
 
@@ -123,12 +123,6 @@ public final class NetworkMap {
         return member != null && member.address().equals(address) ? member : null;
     }
 
-    /// The record of [#memberAt].
-    public @Nullable NodeRecord recordAt(IpAddress address) {
-        Member member = memberAt(address);
-        return member == null ? null : member.record();
-    }
-
     /// Another node's name, or its ID if it is unknown.
     public String name(NodeId id) {
         Member member = member(id);
@@ -146,7 +140,7 @@ public final class NetworkMap {
         return index.tunnelPeers;
     }
 
-    /// Whether any other node, in any state, is a worker.
+    /// [MembersView#hasWorkers], without visiting the members.
     public boolean hasWorkers() {
         return index.hasWorkers;
     }
@@ -154,14 +148,6 @@ public final class NetworkMap {
     public boolean isOtherWorker(@Nullable NodeId node) {
         Member member = node == null ? null : member(node);
         return member != null && member.record().isWorker();
-    }
-
-    /// Whether this node, or another node in any state, is a worker.
-    public boolean isWorker(NodeId node) {
-        Member member = member(node);
-        return member == null
-                ? node.equals(own().id()) && own().isWorker()
-                : member.record().isWorker();
     }
 
     /// The node to which packets for a container address of either family go; null if there is

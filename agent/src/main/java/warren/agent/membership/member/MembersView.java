@@ -24,6 +24,11 @@ public record MembersView(NodeRecord own, List<Member> members) {
         return members.stream().filter(it -> it.state() == MemberState.ALIVE).toList();
     }
 
+    /// Whether any other node, in any state, is a worker.
+    public boolean hasWorkers() {
+        return members.stream().anyMatch(it -> it.record().isWorker());
+    }
+
     /// Whether no other node is alive.
     public boolean isAlone() {
         return members.stream().noneMatch(it -> it.state() == MemberState.ALIVE);

@@ -107,13 +107,13 @@ public final class AccessControl {
                             inputs,
                             recorded,
                             Admissions.of(
-                                            overlay,
-                                            inputs.restricted,
-                                            recorded,
-                                            inputs.local,
-                                            remote,
-                                            quarantined)
-                                    .withOpenToAdmins(openToAdmins));
+                                    overlay,
+                                    inputs.restricted,
+                                    recorded,
+                                    inputs.local,
+                                    remote,
+                                    quarantined,
+                                    openToAdmins));
         }
         return lastPlan.result;
     }
@@ -212,7 +212,7 @@ public final class AccessControl {
     private static Map<NodeId, Set<NamedAddress>> ofAdmins(
             NetworkMap map, Map<NodeId, Set<NamedAddress>> grants) {
         Map<NodeId, Set<NamedAddress>> rest = new TreeMap<>(grants);
-        rest.keySet().removeIf(map::isWorker);
+        rest.keySet().removeIf(map::isOtherWorker);
         return rest;
     }
 

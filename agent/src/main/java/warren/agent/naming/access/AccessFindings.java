@@ -102,7 +102,10 @@ final class AccessFindings {
         Container container = map.container(grant.address());
         String name = container == null ? grant.address().toString() : container.title();
         return quarantined(
-                name, grant, map.name(holder), map.isWorker(holder) ? "workers" : "other nodes");
+                name,
+                grant,
+                map.name(holder),
+                map.isOtherWorker(holder) ? "workers" : "other nodes");
     }
 
     static Diagnosis quarantined(

@@ -165,14 +165,12 @@ public final class AdmissionGate {
                                                         services.get()));
     }
 
-    /// @param from authenticated by the tunnel
-    private void receive(IpAddress from, AdmissionMessage message) {
+    private void receive(Member sender, AdmissionMessage message) {
         switch (message) {
             case AdmissionMessage.Query query -> {
-                Member sender = map.get().memberAt(from);
-                if (sender != null && WorkerPolicy.mayUse(sender.record(), query.target())) {
+                if (WorkerPolicy.mayUse(sender.record(), query.target())) {
                     socket.send(
-                            from,
+                            sender.address(),
                             new AdmissionMessage.Reply(query.number(), isPending(query)).encode());
                 }
             }

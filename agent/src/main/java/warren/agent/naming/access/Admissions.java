@@ -46,7 +46,8 @@ public record Admissions(
             ServiceDirectory services,
             List<NamedAddress> local,
             Map<NodeId, Set<NamedAddress>> held,
-            List<IpAddress> quarantined) {
+            List<IpAddress> quarantined,
+            List<IpAddress> openToAdmins) {
         List<NamedAddress> admitted = new ArrayList<>(local);
         held.values().forEach(admitted::addAll);
         var compiler = new RuleCompiler(overlay, admitted, services);
@@ -71,11 +72,7 @@ public record Admissions(
                 held,
                 compiler.overLimit,
                 compiler.compiled,
-                List.of());
-    }
-
-    Admissions withOpenToAdmins(List<IpAddress> addresses) {
-        return new Admissions(filters, grants, overLimit, compiled, addresses);
+                openToAdmins);
     }
 
     /// Why a container or device is closed although its rule is valid; null if the rule is in

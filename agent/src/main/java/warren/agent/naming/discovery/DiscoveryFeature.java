@@ -15,7 +15,6 @@ import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.feature.Registry;
 import warren.agent.membership.map.NetworkMap;
 import warren.cluster.node.Member;
-import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.policy.WorkerPolicy;
 import warren.control.Routes;
@@ -63,16 +62,15 @@ public final class DiscoveryFeature implements Feature, AutoCloseable {
         }
     }
 
-    private void receive(IpAddress from, DescriptionMessage message) {
-        Member sender = core.map().get().memberAt(from);
-        if (sender == null || !sender.state().isListed()) {
+    private void receive(Member sender, DescriptionMessage message) {
+        if (!sender.state().isListed()) {
             return;
         }
         if (message instanceof DescriptionMessage.Request request) {
             Optional.ofNullable(mayRead(sender.record(), request.id()) ? own.answer(request) : null)
-                    .ifPresent(piece -> core.socket().send(from, piece.encode()));
+                    .ifPresent(piece -> core.socket().send(sender.address(), piece.encode()));
         } else if (message instanceof DescriptionMessage.Piece piece && loop != null) {
-            loop.receive(NodeId.of(from), piece);
+            loop.receive(sender.id(), piece);
         }
     }
 

@@ -28,7 +28,7 @@ record ServedNetworks(List<String> names, NetworkTable table) {
         List<Address> served = new ArrayList<>();
         for (String name : names) {
             for (IpAddress address : owned) {
-                if (name.equals(Names.title(map.cluster().network().around(address), table))) {
+                if (name.equals(table.title(map.cluster().network().around(address)))) {
                     served.add(new Address(name, address));
                     break;
                 }
@@ -43,7 +43,7 @@ record ServedNetworks(List<String> names, NetworkTable table) {
             Announcements.Announced container, EncodedDescription description, NetworkMap map) {
         List<String> others =
                 container.ownedAddresses(map).stream()
-                        .map(it -> Names.title(map.cluster().network().around(it), table))
+                        .map(it -> table.title(map.cluster().network().around(it)))
                         .filter(it -> !names.contains(it))
                         .toList();
         return !others.isEmpty()

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ final class Arbiter {
     /// Null on an admin.
     private final @Nullable WorkerLimits limits;
 
+    private final Function<String, Contest.Standing> standings;
     private final InstantSource clock;
 
     /// In the order in which the sets last ran.
@@ -76,6 +78,7 @@ final class Arbiter {
 
     Arbiter(NodeId self, @Nullable WorkerLimits limits, InstantSource clock, List<OwnName> saved) {
         this.limits = limits;
+        this.standings = Contest.Standing.ofOwn(limits);
         this.self = self;
         this.clock = clock;
         saved.forEach(this::put);
@@ -289,8 +292,7 @@ final class Arbiter {
         NameClaim place = known == null ? null : known.place();
         ServiceId scope = place == null ? candidate.service() : place.scope();
         boolean isSeparate = place != null && place.isSeparate();
-        if (all.rivals(scope, isSeparate).isEmpty()
-                && (limits == null || !all.isHeldByAdmin())
+        if (all.rivals(standings.apply(NameClaim.key(slot.name())), scope, isSeparate).isEmpty()
                 && (isSeparate
                         || cluster.olderNodes(slot.name(), slot.network(), scope).isEmpty())) {
             boolean wasConfined =
@@ -343,13 +345,12 @@ final class Arbiter {
     /// The claims of all other sets to a slot's name, on this node and on others.
     Contest contest(Slot slot, ClusterClaims cluster) {
         List<Contest.Entry> all = new ArrayList<>();
-        Contest.Standing standing = Contest.Standing.ofOwn(limits, NameClaim.key(slot.name()));
+        Contest.Standing standing = standings.apply(NameClaim.key(slot.name()));
         if (standing != Contest.Standing.LOCAL) {
             all.addAll(cluster.of(slot.name(), slot.network()));
         }
-        if (standing
-                == Contest.Standing
-                        .WORKER) { // a forgotten admin would take the name back on its return
+        // A forgotten admin would take the name back on its return.
+        if (standing == Contest.Standing.WORKER) {
             cluster.ofForgotten(slot.name(), slot.network()).stream()
                     .filter(Contest.Entry::isAdmin)
                     .forEach(all::add);
@@ -369,7 +370,7 @@ final class Arbiter {
     }
 
     private Contest.Entry entry(NameClaim own) {
-        return new Contest.Entry(self, Contest.Standing.ofOwn(limits, own.key()), own);
+        return new Contest.Entry(self, standings.apply(own.key()), own);
     }
 
     private static NameClaim claim(

@@ -3,6 +3,7 @@ package warren.agent.naming.holder;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.ServiceId;
@@ -20,14 +21,15 @@ public record Contest(List<Entry> entries) {
         /// data.
         LOCAL;
 
-        /// @param limits of this node; null for an admin
-        public static Standing ofOwn(@Nullable WorkerLimits limits, String key) {
+        /// The standing of this node's claims, by [NameClaim#key].
+        ///
+        /// @param limits null for an admin
+        public static Function<String, Standing> ofOwn(@Nullable WorkerLimits limits) {
             if (limits == null) {
-                return ADMIN;
+                return _ -> ADMIN;
             }
-            return limits.names().stream().map(NameClaim::key).anyMatch(key::equals)
-                    ? WORKER
-                    : LOCAL;
+            List<String> listed = limits.names().stream().map(NameClaim::key).toList();
+            return key -> listed.contains(key) ? WORKER : LOCAL;
         }
 
         public static Standing ofOther(boolean isWorker) {
@@ -95,14 +97,18 @@ public record Contest(List<Entry> entries) {
         return holders().stream().filter(it -> it.competesWith(scope)).toList();
     }
 
-    /// The same for a set whose claim may be [NameClaim#isSeparate].
-    List<Entry> rivals(ServiceId scope, boolean isSeparate) {
-        return rivals(scope).stream()
-                .filter(
-                        it ->
-                                it.standing == Standing.WORKER
-                                        || NameClaim.competes(scope, isSeparate, it.claim.scope()))
-                .toList();
+    /// The same for a set whose claim may be [NameClaim#isSeparate]. A worker's set competes with
+    /// every holder.
+    List<Entry> rivals(Standing own, ServiceId scope, boolean isSeparate) {
+        return own == Standing.WORKER
+                ? holders()
+                : rivals(scope).stream()
+                        .filter(
+                                it ->
+                                        it.standing == Standing.WORKER
+                                                || NameClaim.competes(
+                                                        scope, isSeparate, it.claim.scope()))
+                        .toList();
     }
 
     /// The holders of other projects that have the same service.

@@ -57,7 +57,11 @@ public record Succession(
                         ? staysSeparate(name, scope, rivals, request)
                         : held.isSeparate())) {
             return new Succession(
-                    name, scope, NameClaim.Kind.PROJECT, true, others.rivals(scope, true));
+                    name,
+                    scope,
+                    NameClaim.Kind.PROJECT,
+                    true,
+                    others.rivals(Contest.Standing.ADMIN, scope, true));
         }
         boolean forAll =
                 held == null

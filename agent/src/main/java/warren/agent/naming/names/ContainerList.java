@@ -145,7 +145,7 @@ final class ContainerList {
 
     private String networkName(IpAddress address) {
         return networkNames.computeIfAbsent(
-                map.cluster().network().around(address), it -> Names.title(it, networks));
+                map.cluster().network().around(address), networks::title);
     }
 
     private ClusterContainer remote(Member peer, PublishedContainer container, Kind kind) {

@@ -10,6 +10,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,6 +44,7 @@ final class NameTable {
     private final NavigableSet<String> dotted = new TreeSet<>(NameTable::compareFromEnd);
 
     private final ClaimIndex claims = new ClaimIndex();
+    private final Function<String, Contest.Standing> ownStandings;
 
     /// Changes whenever names or members change.
     private long version;
@@ -56,6 +58,7 @@ final class NameTable {
 
     NameTable(NetworkMap map) {
         this.map = map;
+        this.ownStandings = Contest.Standing.ofOwn(map.own().content().limits());
     }
 
     /// Indexes the names of the nodes whose names have changed.
@@ -112,8 +115,8 @@ final class NameTable {
                 id,
                 it ->
                         id.equals(map.own().id())
-                                ? Contest.Standing.ofOwn(map.own().content().limits(), it.key())
-                                : Contest.Standing.ofOther(map.isWorker(id)),
+                                ? ownStandings.apply(it.key())
+                                : Contest.Standing.ofOther(map.isOtherWorker(id)),
                 published);
         for (NamedAddress name : published) {
             String key = name.name();
@@ -287,7 +290,7 @@ final class NameTable {
 
     /// Whether the name has the form that the owner of the address, a worker, may give to devices.
     synchronized boolean isDeviceOfWorker(String name, IpAddress address) {
-        NodeId owner = map.owner(address);
+        NodeId owner = map.hasWorkers() ? map.owner(address) : null;
         Member member = owner == null ? null : map.member(owner);
         WorkerLimits limits = member == null ? null : member.record().content().limits();
         return limits != null && limits.isDevice(name) && !limits.names().contains(name);

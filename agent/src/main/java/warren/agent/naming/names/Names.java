@@ -36,7 +36,6 @@ import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.naming.stable.StableAddresses;
-import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NamedAddress;
@@ -66,7 +65,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     public static final String SEARCH_DOMAIN = "short." + DOMAIN;
 
     /// What users call the network of all containers that are not on an isolated one.
-    public static final String COMMON_NETWORK = "warren";
+    public static final String COMMON_NETWORK = NetworkTable.DEFAULT_NAME;
 
     private final LiveMap map;
     private final GossipLoop gossip;
@@ -329,17 +328,9 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return directory.table().has(NamedAddress.ofTitle(name), network::equals);
     }
 
-    /// `warren`, the name of a named network, or the subnet of another isolated one.
+    /// See [NetworkTable#title].
     public String title(ContainerNetwork network) {
-        return title(network, gossip.networks().table());
-    }
-
-    public static String title(ContainerNetwork network, NetworkTable networks) {
-        if (network.isCommon()) {
-            return COMMON_NETWORK;
-        }
-        NetworkEntry.Definition named = networks.owner(network.number());
-        return named == null ? network.toString() : named.name();
+        return gossip.networks().table().title(network);
     }
 
     /// Whether any node has a container of this Compose project.

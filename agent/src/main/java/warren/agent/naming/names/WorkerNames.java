@@ -85,7 +85,7 @@ final class WorkerNames {
                         .anyMatch(it -> NamedAddress.ofTitle(it.network()).equals(suffix))
                 || own.stream().map(NamedAddress::name).anyMatch(isOfProject)
                 || published.keySet().stream()
-                        .filter(it -> !map.isWorker(it))
+                        .filter(it -> !map.isOtherWorker(it))
                         .flatMap(it -> reservationsOf(it).stream())
                         .anyMatch(isOfProject);
     }
@@ -147,7 +147,7 @@ final class WorkerNames {
                 visible.add(each);
             } else if (claim != null
                     && claimKeys.contains(claim.key())
-                    && limits.networks().contains(claim.network())) {
+                    && limits.hasNetwork(claim.network())) {
                 visible.add(new NamedAddress(withoutPrivileges(claim).encode(), each.address()));
             }
         }

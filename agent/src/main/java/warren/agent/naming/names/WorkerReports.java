@@ -7,40 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.membership.map.NetworkMap;
-import warren.cluster.network.NetworkTable;
-import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WorkerLimits;
 import warren.control.Diagnosis;
-import warren.control.WorkerRights;
 
-/// Describes the limits of workers, and explains the names that those limits hide. Pure.
-public final class WorkerReports {
+/// Explains the names that the limits of workers hide. Pure.
+final class WorkerReports {
     private WorkerReports() {}
-
-    /// Null for an admin.
-    public static @Nullable WorkerRights rights(NodeRecord node, NetworkTable networks) {
-        WorkerLimits limits = node.content().limits();
-        return limits == null ? null : rights(limits, networks);
-    }
-
-    public static WorkerRights rights(WorkerLimits limits, NetworkTable networks) {
-        return new WorkerRights(
-                limits.networks().stream()
-                        .sorted()
-                        .map(
-                                it ->
-                                        Names.title(
-                                                new ContainerNetwork(limits.overlay(), it),
-                                                networks))
-                        .toList(),
-                limits.names().stream().sorted().toList(),
-                limits.shares(),
-                limits.devices());
-    }
 
     /// Reports this worker's containers that have none of its names.
     static @Nullable Diagnosis ownHiddenNames(NetworkMap map, LocalNames local) {

@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import warren.agent.base.problem.ProblemCode;
-import warren.agent.membership.invitation.Redeemer;
 import warren.agent.membership.join.FailedDial;
 import warren.agent.membership.join.FailedDial.Cause;
 import warren.agent.membership.join.JoinAddress;
@@ -27,12 +26,6 @@ import warren.net.IpAddress;
 /// @param dials sorted by cause
 public record JoinCause(List<FailedDial> dials, Credential credential) {
 
-    private static final Remedy NEW_INVITATION =
-            Remedy.of("join with a new invitation from `warren invite` on an admin");
-    private static final Remedy OTHER_MEMBER =
-            Remedy.of(
-                    "if this host can reach another admin, create an invitation there",
-                    "warren invite");
     private static final Remedy CHECK_MEMBER =
             Remedy.of("look for a problem on the member", "warren status");
     private static final Remedy START_AGENT =
@@ -46,11 +39,6 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
             Remedy.of(
                     "if the member is behind NAT, as a cloud VM is, add `--via PUBLIC_HOST`,"
                             + " or run `warren endpoint --set PUBLIC_HOST` there and create a new invitation");
-
-    private static final Remedy LET_MEMBER_DIAL =
-            Remedy.of(
-                    "if the member accepts no connections but this host does, create an invitation there that dials this host",
-                    "warren invite --dial THIS_HOST");
 
     private record Row(String summary, List<Remedy> remedies) {
         Row(String summary, Remedy... remedies) {
@@ -71,8 +59,7 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
             JoinDialer.NotJoinedException failure, Credential credential, List<IpAddress> own) {
         JoinFailure reason = failure.reason();
         if (reason != null && failure.dials().isEmpty()) {
-            boolean retryable =
-                    reason == JoinFailure.OUTDATED && credential == Credential.INVITATION;
+            boolean retryable = reason == JoinFailure.OUTDATED && credential.isInvitation();
             return new RefusedException(
                     denial(reason, credential, String.valueOf(failure.getMessage())), retryable);
         }
@@ -82,31 +69,6 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
                         .sorted(Comparator.comparing(FailedDial::cause))
                         .toList();
         return new RefusedException(new JoinCause(dials, credential).report(), reason == null);
-    }
-
-    /// Adds `--worker` to the advice if a worker's invitation has failed. Otherwise following the
-    /// advice would add an admin.
-    public static RefusedException keepRole(RefusedException refusal, String credential) {
-        if (!Redeemer.isForWorker(credential)) {
-            return refusal;
-        }
-        List<Remedy> remedies =
-                refusal.problem().remedies().stream()
-                        .map(
-                                it -> {
-                                    String command = it.command();
-                                    return new Remedy(
-                                            forWorker(it.text()),
-                                            command == null ? null : forWorker(command),
-                                            it.automatic());
-                                })
-                        .toList();
-        return new RefusedException(
-                refusal.problem().withRemedies(remedies), refusal.isRetryable(), refusal);
-    }
-
-    private static String forWorker(String advice) {
-        return advice.replaceAll("warren invite(?! list| revoke| --worker)", "$0 --worker");
     }
 
     /// What `status` reports during a join, which continues if its command is interrupted.
@@ -142,22 +104,27 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
     private static Diagnosis denial(JoinFailure reason, Credential credential, String message) {
         Diagnosis denial = Diagnosis.of(message);
         return switch (reason) {
-            case WRONG_SECRET -> denial.fix(NEW_INVITATION);
+            case WRONG_SECRET -> denial.fix(newInvitation(credential));
             case EVICTED -> denial.fix("run `warren leave --force`, and join again");
             case WRONG_VERSION -> denial.fix("install the same release of Warren on both hosts");
             case OUTDATED ->
                     switch (credential) {
                         case TOKEN -> denial;
-                        case INVITATION ->
+                        case INVITATION, WORKER_INVITATION ->
                                 Diagnosis.of("the secret was rotated meanwhile").fix("try again");
                         case SECRET_FILE ->
                                 Diagnosis.of("the secret file admits no more nodes")
                                         .because(
                                                 "the file has expired, the cluster has rotated its secret, or the member reports `second-cluster`")
-                                        .fix(NEW_INVITATION);
+                                        .fix(newInvitation(credential));
                     };
             default -> denial;
         };
+    }
+
+    private static Remedy newInvitation(Credential credential) {
+        return Remedy.of(
+                "join with a new invitation from `" + credential.inviteCommand() + "` on an admin");
     }
 
     private Diagnosis report() {
@@ -176,7 +143,7 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
                 && dials.stream().allMatch(JoinCause::isPrivate)) {
             evidence.add(
                     "the "
-                            + (credential == Credential.INVITATION ? "invitation" : "token")
+                            + (credential.isInvitation() ? "invitation" : "token")
                             + " holds only private addresses");
         }
         return new Diagnosis(Diagnosis.NO_CODE, rows.getFirst().summary, evidence, remedies, null);
@@ -202,7 +169,7 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
     }
 
     private Row row(FailedDial dial) {
-        boolean invited = credential == Credential.INVITATION;
+        boolean invited = credential.isInvitation();
         boolean secretFile = credential == Credential.SECRET_FILE;
         String member = invited ? "the invitation's issuer" : "the member";
         String silence = invited ? member + " did not answer" : "no member answered";
@@ -234,7 +201,7 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
                             Remedy.of(
                                     "if the issuer was reinstalled or replaced, create a new invitation on a member,"
                                             + " and put it in any template that holds the old one",
-                                    "warren invite"),
+                                    credential.inviteCommand()),
                             Remedy.of("if the issuer has another address, add `--via HOST`"));
             case CLOSED -> new Row(member + " closed the connection early", CHECK_MEMBER);
             case INVALID_REPLY ->
@@ -307,7 +274,7 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
                             Remedy.of(
                                     "create an invitation on a member that has both IPv4 and IPv6,"
                                             + " which can also relay between the two hosts",
-                                    "warren invite"),
+                                    credential.inviteCommand()),
                             Remedy.of(
                                     "if "
                                             + member
@@ -324,13 +291,19 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
             remedies.add(USE_PUBLIC_ADDRESS);
         }
         // A token or secret file works at any member, so this host's network is the likelier cause.
-        if (credential == Credential.INVITATION && dials.stream().anyMatch(JoinCause::isPrivate)) {
-            remedies.add(LET_MEMBER_DIAL);
+        if (credential.isInvitation() && dials.stream().anyMatch(JoinCause::isPrivate)) {
+            remedies.add(
+                    Remedy.of(
+                            "if the member accepts no connections but this host does, create an invitation there that dials this host",
+                            credential.inviteCommand() + " --dial THIS_HOST"));
         }
         if (dials.stream().noneMatch(it -> it.seed() instanceof JoinAddress.WebSocket)) {
             remedies.add(USE_WEBSOCKET);
         }
-        remedies.add(OTHER_MEMBER);
+        remedies.add(
+                Remedy.of(
+                        "if this host can reach another admin, create an invitation there",
+                        credential.inviteCommand()));
         return remedies;
     }
 

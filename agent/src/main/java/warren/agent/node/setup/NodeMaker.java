@@ -162,7 +162,7 @@ public final class NodeMaker {
             Credentials credentials =
                     switch (kind) {
                         case TOKEN -> fromToken(request);
-                        case INVITATION -> redeem(request);
+                        case INVITATION, WORKER_INVITATION -> redeem(request);
                         case SECRET_FILE -> fromSecretFile(request);
                     };
             files.allowOverlap(request.allowOverlap());
@@ -175,7 +175,7 @@ public final class NodeMaker {
                     .withContext("cannot join: ");
         } catch (RangeRefused e) {
             // An invitation is refused before it becomes the current attempt.
-            if (kind != Credential.INVITATION) {
+            if (!kind.isInvitation()) {
                 attempt = null;
             }
             throw e.detail.refusal().withContext("cannot join: ");

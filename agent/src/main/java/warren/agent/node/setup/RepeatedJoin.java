@@ -72,7 +72,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
         } else if (target.dialed()) {
             awaitIssuer(request, issuer);
         } else {
-            withInvitation(request, seeds, issuer);
+            withInvitation(request, kind, seeds, issuer);
         }
         return true;
     }
@@ -157,7 +157,8 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
         connect(new JoinSeeds(JoinAddress.tcp(List.of(member))), null);
     }
 
-    private void withInvitation(JoinRequest request, JoinSeeds seeds, NodeId issuer)
+    private void withInvitation(
+            JoinRequest request, Credential kind, JoinSeeds seeds, NodeId issuer)
             throws IOException {
         settings.require(request);
         // A worker asks anyway: it may just have been evicted, to be invited with other limits.
@@ -165,7 +166,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
                 issuer.equals(core.gossip().view().own().id()) || alivePeers().contains(issuer);
         if (!seeds.addresses().isEmpty()
                 && (request.via() != null || !connected || core.saved().own().isWorker())) {
-            reconnect(seeds, issuer);
+            reconnect(seeds, kind, issuer);
         }
         core.rejoiner().requireMember();
     }
@@ -177,7 +178,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
         }
         settings.require(request);
         Set<NodeId> connected = alivePeers();
-        NodeId responder = reconnect(seeds, null);
+        NodeId responder = reconnect(seeds, Credential.TOKEN, null);
         core.rejoiner().requireMember();
         return request.via() != null || !connected.contains(responder);
     }
@@ -194,7 +195,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
                     SecretFile.hasCreated(text, own)
                             ? new Target(List.of(), null, null, false, false)
                             : null;
-            case INVITATION -> {
+            case INVITATION, WORKER_INVITATION -> {
                 Invitation it = Redeemer.parse(text);
                 yield it.cluster().equals(own)
                         ? new Target(
@@ -221,7 +222,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
     }
 
     /// Returns the member that answered; null if none did and that is no error.
-    private @Nullable NodeId reconnect(JoinSeeds seeds, @Nullable NodeId issuer)
+    private @Nullable NodeId reconnect(JoinSeeds seeds, Credential kind, @Nullable NodeId issuer)
             throws IOException {
         try {
             return connect(seeds, issuer);
@@ -230,11 +231,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
             if (issuer != null && e.reason() != JoinFailure.EVICTED && isKnown(seeds)) {
                 return null; // a repeat, as from cloud-init: the agent keeps trying these addresses
             }
-            throw JoinCause.explain(
-                            e,
-                            issuer != null ? Credential.INVITATION : Credential.TOKEN,
-                            ownAddresses())
-                    .withContext("cannot reconnect: ");
+            throw JoinCause.explain(e, kind, ownAddresses()).withContext("cannot reconnect: ");
         }
     }
 

@@ -20,6 +20,8 @@ import warren.agent.machine.host.GossipSocket;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
 import warren.agent.machine.host.Stubs;
+import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.Nodes;
 import warren.control.MemberQuestion;
@@ -49,7 +51,11 @@ class DiagnosticTransportTest {
     @BeforeEach
     void openTransport() throws IOException {
         Host host = Stubs.of(Host.class, (_, method, args) -> callHost(method.getName(), args));
-        var socket = new AgentSocket(host, IpAddress.parse("fd00::100"), _ -> MEMBER);
+        var socket =
+                new AgentSocket(
+                        host,
+                        IpAddress.parse("fd00::100"),
+                        it -> new Member(MEMBER, it, MemberState.ALIVE, 0));
         var _ = new DiagnosticTransport(host, socket, (_, request) -> request);
         bind.run(0);
     }

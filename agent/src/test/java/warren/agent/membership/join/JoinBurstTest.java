@@ -40,7 +40,7 @@ import warren.cluster.join.RedemptionInitiator;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.node.NodeId;
-import warren.cluster.secret.ClusterSecret;
+import warren.cluster.secret.EpochSecret;
 
 /// Many hosts that share an address join one member, over real TCP on the loopback.
 @Timeout(120)
@@ -126,6 +126,8 @@ class JoinBurstTest {
                                     TestNodes.secret(),
                                     node.identity(),
                                     _ -> null,
+                                    null,
+                                    _ -> true,
                                     null)
                             .join(JoinAddress.tcp(List.of(running.seed())), _ -> node.own());
         }
@@ -151,12 +153,17 @@ class JoinBurstTest {
     private JoinDialer.Welcome redeemAndJoin(SavedNode node) throws IOException {
         List<JoinAddress> seeds = JoinAddress.tcp(List.of(running.seed()));
         StateDirectory state = StateDirectory.open(directory.resolve(node.own().name()));
-        ClusterSecret secret =
-                (ClusterSecret)
-                        new Redeemer(host, state, invitation(OPEN))
-                                .redeem(seeds, _ -> null)
-                                .secret();
-        return new JoinDialer(host, TestNodes.CLUSTER, secret, node.identity(), _ -> null, null)
+        EpochSecret secret =
+                new Redeemer(host, state, invitation(OPEN)).redeem(seeds, _ -> null).secret();
+        return new JoinDialer(
+                        host,
+                        TestNodes.CLUSTER,
+                        secret,
+                        node.identity(),
+                        _ -> null,
+                        null,
+                        _ -> true,
+                        null)
                 .joinPatiently(seeds, _ -> node.own());
     }
 

@@ -110,6 +110,8 @@ class JoinTest {
                         TestNodes.secret(),
                         joiner.identity(),
                         network -> "not in " + network,
+                        null,
+                        _ -> true,
                         null);
         IOException e =
                 assertThrows(
@@ -132,6 +134,8 @@ class JoinTest {
                         ClusterSecret.random(new Random(5)),
                         joiner.identity(),
                         _ -> null,
+                        null,
+                        _ -> true,
                         null);
         JoinDialer.NotJoinedException e =
                 assertThrows(
@@ -327,7 +331,14 @@ class JoinTest {
 
     private JoinDialer dialer(SavedNode node) {
         return new JoinDialer(
-                host, TestNodes.CLUSTER, TestNodes.secret(), node.identity(), _ -> null, null);
+                host,
+                TestNodes.CLUSTER,
+                TestNodes.secret(),
+                node.identity(),
+                _ -> null,
+                null,
+                _ -> true,
+                null);
     }
 
     /// @param isMember whether the answering member still belongs to the cluster

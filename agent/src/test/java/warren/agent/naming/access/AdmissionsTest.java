@@ -82,6 +82,7 @@ class AdmissionsTest {
                         NO_SERVICES,
                         clients,
                         Map.of(),
+                        List.of(),
                         List.of());
 
         assertEquals(
@@ -137,6 +138,7 @@ class AdmissionsTest {
                                     NO_SERVICES,
                                     clients,
                                     Map.of(),
+                                    List.of(),
                                     List.of())
                             .filters()
                             .targets()
@@ -186,6 +188,7 @@ class AdmissionsTest {
                         NO_SERVICES,
                         List.of(),
                         Map.of(),
+                        List.of(),
                         List.of());
 
         assertNotNull(admissions.limitProblem(db));

@@ -42,7 +42,7 @@ public final class ExtremeGrants {
                 it -> it,
                 _ -> WorkerPolicy.Input.RESPONSE,
                 (from, datagram) -> {
-                    if (from.equals(victim)) {
+                    if (from.address().equals(victim)) {
                         receive(datagram);
                     }
                 });

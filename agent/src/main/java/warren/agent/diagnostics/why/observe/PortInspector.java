@@ -52,10 +52,7 @@ public record PortInspector(
                         ? now.own().id().equals(request.node())
                         : source.equals(hostAddress) || source.equals(now.ipv4(target));
         NodeId from = source == null ? request.node() : now.owner(source);
-        String worker =
-                from != null && !from.equals(now.own().id()) && now.isWorker(from)
-                        ? now.name(from)
-                        : null;
+        String worker = from != null && now.isOtherWorker(from) ? now.name(from) : null;
         CheckResult rule = CheckResult.passed(ABOUT, "no access rule applies");
         List<Ports> admitted = List.of(Ports.ALL);
         Restricted restricted = now.restricted(target);
