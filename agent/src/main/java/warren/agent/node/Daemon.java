@@ -31,6 +31,7 @@ import warren.agent.machine.tunnel.Tunnel;
 import warren.agent.membership.feature.Check;
 import warren.agent.membership.invitation.Redeemer;
 import warren.agent.membership.key.KeyRotation;
+import warren.agent.naming.stable.StableAddresses;
 import warren.agent.node.setup.JoinCause;
 import warren.agent.node.setup.MembershipRequests;
 import warren.agent.node.setup.NodeMaker;
@@ -389,7 +390,7 @@ public final class Daemon implements AgentApi, AutoCloseable {
             node.close();
             joined = null;
         }
-        resources.clear();
+        StableAddresses.keepNamesDuring(resources::clear, config.runDirectory());
         startProblem = null;
         stateProblem = null;
         LOG.log(Level.INFO, "left the cluster");

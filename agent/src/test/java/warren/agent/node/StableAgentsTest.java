@@ -38,6 +38,8 @@ import warren.agent.naming.names.Dns;
 import warren.agent.naming.names.NameView;
 import warren.cluster.node.FastCurves;
 import warren.control.DetachRequest;
+import warren.control.JoinRequest;
+import warren.control.LeaveRequest;
 import warren.control.Routes;
 import warren.linux.namespace.NamespaceId;
 import warren.net.IpAddress;
@@ -113,6 +115,25 @@ class StableAgentsTest {
         Files.write(a.file(NodeFiles.RECORDS), records);
         a.restart();
         assertEquals("suspect", a.peerStates().get("b"));
+    }
+
+    @Test
+    void theAddressWorksAgainAfterLeaveAndJoinWithoutAnotherLookup() throws IOException {
+        String address = resolve();
+        a.daemon().call(Routes.LEAVE, new LeaveRequest(true));
+        setState(c, Readiness.STOPPING);
+        kernel.history.clear();
+
+        a.join(
+                new JoinRequest(
+                        b.daemon().call(Routes.TOKEN).token(), "a", List.of(), false, null, null));
+        a.attach();
+        agents.pass(Duration.ofSeconds(10));
+
+        assertEquals(Set.of(b.container()), replicas(address));
+        assertTrue(
+                kernel.history.stream()
+                        .noneMatch(it -> it.toString().contains(c.container().toString())));
     }
 
     @Test

@@ -92,6 +92,20 @@ public final class StableAddresses implements AutoCloseable {
         this.loop = host.loop("stable", this::run);
     }
 
+    /// Removes a node, but keeps the names that its containers have looked up. A proxy that runs on
+    /// during `leave` and a new `join` never looks them up again. The replicas are dropped, because
+    /// their addresses may belong to other containers in the next cluster.
+    public static void keepNamesDuring(Loop.Task removal, Path runDirectory) throws IOException {
+        List<StableFile.Entry> kept =
+                new StableFile(RuntimeBackup.in(runDirectory).directory()).withoutReplicas();
+        removal.run();
+        if (!kept.isEmpty()) {
+            var file = new StableFile(RuntimeBackup.in(runDirectory).directory());
+            file.set(kept);
+            file.flush(0);
+        }
+    }
+
     /// Continues the work of the previous agent. Call it once the containers' names are known.
     public void resume() {
         if (!file.entries().isEmpty()) {

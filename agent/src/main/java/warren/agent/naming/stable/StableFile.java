@@ -2,6 +2,7 @@
 package warren.agent.naming.stable;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,17 @@ final class StableFile {
     void set(List<Entry> next) {
 
         entries = next;
+    }
+
+    /// The same clients and names, without replicas.
+    List<Entry> withoutReplicas() {
+        List<Entry> all = new ArrayList<>();
+        for (Entry entry : entries) {
+            Map<String, Rule> names = new HashMap<>(entry.names);
+            names.replaceAll((_, rule) -> new Rule(rule.address, List.of()));
+            all.add(new Entry(entry.paths, entry.namespace, names));
+        }
+        return all;
     }
 
     /// Writes the entries if they have changed, unless a write has just failed.

@@ -99,6 +99,7 @@ final class HackedWorkerTest {
     void theStepsOfTheGuideKeepItsContainers() throws IOException {
         awaitRoutes("/shop", "/stolen");
         String process = onVps.inspect("proxy", "{{.State.Pid}}");
+        vps.assertWhyPasses("proxy reaches open", "proxy", "open.vip.warren.internal");
         String section =
                 Manual.section("docs/guides/cluster.md", "Turn a public admin into a worker");
         String[] invite =
@@ -122,6 +123,12 @@ final class HackedWorkerTest {
         office.await(
                 "proxy resolves",
                 _ -> resolve(office, "proxy").equals(onVps.address("proxy", "warren")));
+        Await.until(
+                "the stable address leads to open without another lookup",
+                () ->
+                        vps.machine()
+                                .sh("nsenter -t " + process + " -n nft list ruleset")
+                                .contains(resolve(office, "open")));
         List.of(home, office, vps).forEach(WarrenNode::awaitHealthy);
         vps.assertWhyPasses("proxy reaches open", "proxy", "open");
         assertTrue(office.warren("peers").out().contains("vps (networks: warren; names: proxy)"));
