@@ -284,8 +284,10 @@ final class Arbiter {
         OwnName known = names.get(slot);
         NameClaim previous = known == null ? null : known.claim();
         Contest others = contest(slot, cluster);
-        if (previous != null && previous.isLive()) {
-            others = believed(others); // a worker may keep publishing a claim that has lost
+        // A worker may keep publishing a claim that has lost. Withholding the name would also end
+        // a release that still stops an admin's old data.
+        if (known != null && previous != null && !isUselessRelease(known, cluster)) {
+            others = believed(others);
         }
         // A released claim of this set stops the former holders, which have yet to withdraw.
         Contest all = previous == null || previous.isLive() ? others : others.with(entry(previous));

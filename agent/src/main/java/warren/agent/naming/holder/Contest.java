@@ -75,7 +75,7 @@ public record Contest(List<Entry> entries) {
     }
 
     Contest withoutWorkers() {
-        return new Contest(entries.stream().filter(Entry::isAdmin).toList());
+        return new Contest(entries.stream().filter(it -> it.standing != Standing.WORKER).toList());
     }
 
     boolean isBeaten(Entry entry) {

@@ -36,18 +36,17 @@ public record Succession(
                 known == null || request.project() != null
                         ? scope(name, others, cluster, request)
                         : known.scope();
-        List<Contest.Entry> rivals = others.rivals(scope);
+        // A worker's claim has lost to a set that holds the name.
+        List<Contest.Entry> rivals =
+                (held == null ? others : others.withoutWorkers()).rivals(scope);
         if (!request.allClients()
-                && rivals.stream()
-                        .anyMatch(
-                                it ->
-                                        it.standing() == Contest.Standing.WORKER
-                                                && it.claim().scope().isNamesakeOf(scope))) {
+                && rivals.stream().anyMatch(it -> isUnrelatedOnWorker(it, name, scope, request))) {
             throw Diagnosis.of(
-                            "another project's container on a worker holds the name "
-                                    + name.slot().name())
+                            "a container on a worker holds the name "
+                                    + name.slot().name()
+                                    + " for other clients")
                     .because(
-                            "a worker's name has one holder in all projects, so that project would get this data")
+                            "a worker's name has one holder in all projects, so those clients would lose their data")
                     .fix("give one of the two services another name")
                     .fix("to replace that container for all clients, add `--all-clients`")
                     .refusal();
@@ -73,6 +72,18 @@ public record Succession(
                 forAll || request.allClients() ? NameClaim.Kind.ALL : NameClaim.Kind.PROJECT,
                 false,
                 rivals);
+    }
+
+    /// Whether a worker's container has clients that it would keep if it ran on an admin.
+    private static boolean isUnrelatedOnWorker(
+            Contest.Entry rival, OwnName name, ServiceId scope, PromoteRequest request) {
+        ServiceId theirs = rival.claim().scope();
+        boolean wouldBeSeparate =
+                theirs.equals(ServiceId.NONE)
+                        && !scope.equals(ServiceId.NONE)
+                        && (request.project() != null || isServiceName(name));
+        return rival.standing() == Contest.Standing.WORKER
+                && (wouldBeSeparate || theirs.isNamesakeOf(scope));
     }
 
     /// A Compose service may be the successor of a holder outside Compose, or an unrelated database
@@ -120,8 +131,11 @@ public record Succession(
         }
         List<Contest.Entry> forgotten = cluster.ofForgotten(slot.name(), slot.network());
         boolean skipsSeparate = project == null && request.allClients();
+        String wanted =
+                project == null ? own.project() : ServiceId.hash(NamedAddress.ofTitle(project));
         List<NameClaim> services =
                 Stream.concat(others.holders().stream(), forgotten.stream())
+                        .filter(it -> mayAdopt(it, wanted))
                         .map(Contest.Entry::claim)
                         .filter(it -> !(skipsSeparate && it.isSeparate()))
                         .filter(
@@ -133,8 +147,6 @@ public record Succession(
             NameClaim held = name.claim();
             return held == null ? own : held.scope();
         }
-        String wanted =
-                project == null ? own.project() : ServiceId.hash(NamedAddress.ofTitle(project));
         Optional<ServiceId> named =
                 services.stream()
                         .map(NameClaim::scope)
@@ -154,6 +166,16 @@ public record Succession(
                         name.slot().name(),
                         services.stream().allMatch(NameClaim::isSeparate))
                 .refusal();
+    }
+
+    /// A worker could claim the name for any service, which the set would then join for good.
+    ///
+    /// @param project the hash of the project that the operator has chosen for the set
+    private static boolean mayAdopt(Contest.Entry holder, String project) {
+        NameClaim claim = holder.claim();
+        return holder.standing() != Contest.Standing.WORKER
+                || (claim.scope().project().equals(project)
+                        && NameClaim.isNameOf(claim.key(), claim.scope()));
     }
 
     /// Whether any client gets another answer afterwards.

@@ -17,6 +17,7 @@ import warren.agent.naming.holder.Contest;
 import warren.agent.naming.holder.NameHolders;
 import warren.agent.naming.holder.OwnName;
 import warren.agent.naming.holder.Succession;
+import warren.cluster.node.WorkerLimits;
 import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
@@ -112,8 +113,11 @@ final class HeldNames {
             throw report.nothingToPromote(wanted).refusal();
         }
         List<Succession> steps = holders.planPromotion(set, request, claims);
-        if (map.get().own().isWorker()) {
-            checkOnWorker(steps, claims);
+        WorkerLimits limits = map.get().own().content().limits();
+        if (limits != null) { // other nodes ignore the names that are not listed
+            checkOnWorker(
+                    steps.stream().filter(it -> limits.allows(it.name().slot().name())).toList(),
+                    claims);
         }
         Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));
         holders.promote(steps, claims);

@@ -187,12 +187,9 @@ final class WorkerNames {
 
     /// Only an admin's claim may stem from an upgrade, or hold a name for one project alone.
     private static NameClaim withoutPrivileges(NameClaim claim) {
-        // An admin that takes the name over also takes the place of this service.
-        ServiceId scope =
-                NameClaim.isNameOf(claim.key(), claim.scope()) ? claim.scope() : ServiceId.NONE;
         NameClaim.Kind kind = claim.isLive() ? NameClaim.Kind.ALL : NameClaim.Kind.RELEASED;
         long priority = claim.isInherited() ? 1 : claim.priority();
-        return new NameClaim(claim.key(), claim.network(), scope, kind, priority, false);
+        return new NameClaim(claim.key(), claim.network(), claim.scope(), kind, priority, false);
     }
 
     /// A container with its node's name must not look like the node once its other names are
