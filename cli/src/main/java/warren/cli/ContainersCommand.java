@@ -117,6 +117,9 @@ final class ContainersCommand {
         if (rows.stream().anyMatch(it -> !it.container.withheld().isEmpty())) {
             columns.put("WITHHELD", it -> String.join(",", it.container.withheld()));
         }
+        if (rows.stream().anyMatch(it -> !hidden(it.container).isEmpty())) {
+            columns.put("HIDDEN", it -> hidden(it.container));
+        }
         if (rows.stream().anyMatch(it -> it.rule != null)) {
             columns.put("ALLOW", Row::allow);
         }
@@ -140,8 +143,18 @@ final class ContainersCommand {
     /// The further names that lead to a container, without its short ID.
     private static String aliases(ClusterContainer container) {
         return container.names().stream()
-                .filter(it -> !it.equalsIgnoreCase(container.name()) && !it.matches("[0-9a-f]{12}"))
+                .filter(it -> !it.equalsIgnoreCase(container.name()) && !isShortId(it))
                 .collect(Collectors.joining(","));
+    }
+
+    private static String hidden(ClusterContainer container) {
+        return container.hidden().stream()
+                .filter(it -> !isShortId(it))
+                .collect(Collectors.joining(","));
+    }
+
+    private static boolean isShortId(String name) {
+        return name.matches("[0-9a-f]{12}");
     }
 
     /// Just "yes" if this node does not know the prefixes.

@@ -3,10 +3,14 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import warren.agent.base.config.AgentConfig;
 import warren.control.DockerNetwork;
+import warren.control.NodeStatus;
 import warren.control.Outcome;
 import warren.control.Routes;
+import warren.control.Status;
+import warren.control.WorkerRights;
 
 /// `warren docker enable` and `warren docker disable`.
 final class DockerCommand {
@@ -34,6 +38,7 @@ final class DockerCommand {
         Outcome<DockerNetwork> outcome =
                 console.agent().call(enable ? Routes.ENABLE_DOCKER : Routes.DISABLE_DOCKER);
         DockerNetwork network = outcome.get();
+        Optional<Status> status = enable ? console.ask(Routes.STATUS) : Optional.empty();
         if (!System.getenv().getOrDefault("DOCKER_HOST", "").isEmpty()) {
             console.err()
                     .println(
@@ -46,9 +51,23 @@ final class DockerCommand {
             KeyValueTable facts = new KeyValueTable();
             facts.add("network", network.name());
             facts.add("subnet", network.subnet());
-            facts.add("try", "docker run --network " + network.name() + " IMAGE");
+            facts.add("try", "docker run --network " + usableNetwork(network, status) + " IMAGE");
             facts.print(console.out());
         }
+        status.stream()
+                .flatMap(it -> it.diagnoses().stream())
+                .filter(it -> it.code().equals("container-stranded"))
+                .forEach(console.errors()::print);
         return Exit.DONE;
+    }
+
+    /// A worker may lack the right to use the default network.
+    private static String usableNetwork(DockerNetwork common, Optional<Status> status) {
+        List<String> listed =
+                status.map(Status::node)
+                        .map(NodeStatus::worker)
+                        .map(WorkerRights::networks)
+                        .orElse(List.of(common.name()));
+        return listed.contains(common.name()) ? common.name() : listed.getFirst();
     }
 }

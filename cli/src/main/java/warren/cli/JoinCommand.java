@@ -93,6 +93,12 @@ final class JoinCommand {
                                         : "This node is already a member, so no invitation was used up.");
             }
             MembershipText.print(membership, console.out());
+            if (membership.alreadyMember() && membership.worker() != null) {
+                console.errors()
+                        .paragraph(
+                                "note: ",
+                                "a worker keeps its limits, whatever this invitation grants; to change them, evict this node, run `warren leave --force` here, and join again");
+            }
             if (forgetAfter != null) {
                 console.out()
                         .println(

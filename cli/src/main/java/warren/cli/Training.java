@@ -174,6 +174,7 @@ final class Training {
                 false,
                 List.of("c"),
                 List.of(),
+                List.of(),
                 ClusterContainer.Kind.CONTAINER);
     }
 }

@@ -38,6 +38,10 @@ final class WebCommand {
         if (node == null) {
             throw new IOException("this node is not in a cluster; see `warren status`");
         }
+        if (node.worker() != null) {
+            throw new IOException(
+                    "this node is a worker, and may not ask other nodes about their paths; run this command on an admin");
+        }
         try (WebServer server = new WebServer(agent, node, port)) {
             out.println(server.url());
             out.flush();

@@ -68,6 +68,7 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
                                         false,
                                         List.of(),
                                         List.of(),
+                                        List.of(),
                                         ClusterContainer.Kind.CONTAINER))));
         assertEquals(
                 "CONTAINER  NODE  NETWORK  ADDRESS       STATE\ndb         b     shop     10.100.192.2  running\n",

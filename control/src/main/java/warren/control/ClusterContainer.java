@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param passesHealthCheck whether the container is ready and is known to have a health check
 /// @param names the short names that lead to the container
 /// @param withheld the names that do not lead to it, because it keeps data and does not hold them
+/// @param hidden the names that count only on its own node, a worker whose limits lack them
 /// @param kind null if the agent is of version 0.3.0
 public record ClusterContainer(
         String name,
@@ -29,6 +30,7 @@ public record ClusterContainer(
         boolean passesHealthCheck,
         List<String> names,
         List<String> withheld,
+        List<String> hidden,
         @Nullable Kind kind)
         implements Message {
     public enum Kind {

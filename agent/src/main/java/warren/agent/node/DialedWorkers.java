@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.invitation.InvitationDialer;
 import warren.agent.membership.peer.PathLoop;
+import warren.agent.node.setup.RepeatedJoin;
 import warren.agent.reconcile.Reconciler;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.NodeRecord;
@@ -13,7 +14,7 @@ import warren.net.IpAddress;
 
 /// Tells path discovery where a dialed worker is, since a cloud VM may not know its public address.
 /// Thread-safe; blocks.
-record DialedWorkers(Host host, PathLoop paths, Reconciler reconciler)
+record DialedWorkers(Host host, PathLoop paths, Reconciler reconciler, RepeatedJoin seeds)
         implements InvitationDialer.Workers {
     @Override
     public boolean reach(NodeRecord worker, HostPort at) throws IOException {
@@ -24,6 +25,10 @@ record DialedWorkers(Host host, PathLoop paths, Reconciler reconciler)
             reconciler.passNow();
         }
         reconciler.awaitTunnel(worker);
-        return paths.contact(worker.id()).isConnected(host.instant());
+        boolean isConnected = paths.contact(worker.id()).isConnected(host.instant());
+        if (isConnected && !at.isLiteral()) {
+            seeds.remember(at);
+        }
+        return isConnected;
     }
 }

@@ -135,7 +135,7 @@ final class NodeComponents {
                         dataPlane.publisher,
                         new Listener(),
                         repeatedJoin,
-                        new DialedWorkers(core.host(), dataPlane.paths, reconciler));
+                        new DialedWorkers(core.host(), dataPlane.paths, reconciler, repeatedJoin));
         routes = new RouteHealth(host, cluster, overlap);
         report = new StatusReport(core, dataPlane.paths, secretRotator, reconciler::observePeers);
         var checks = new HostChecks(core, registry, dataPlane.webSockets::entryFailures);

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,19 +27,29 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import warren.agent.base.store.NodeFiles;
+import warren.agent.base.store.SavedNode;
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.ComposeProject;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.Readiness;
 import warren.agent.machine.container.Share;
+import warren.agent.machine.host.JoinHandler;
+import warren.agent.machine.host.Stubs;
 import warren.agent.machine.tunnel.KeyOwners;
 import warren.agent.membership.invitation.Invitations;
+import warren.agent.membership.join.JoinAddress;
+import warren.agent.membership.join.JoinDialer;
+import warren.agent.membership.join.JoinServer;
+import warren.agent.membership.join.Rejoiner;
 import warren.agent.naming.discovery.Descriptions;
 import warren.agent.naming.discovery.EncodedDescription;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.join.InvitationId;
+import warren.cluster.join.JoinAction;
+import warren.cluster.join.JoinResponder;
 import warren.cluster.join.Redemption;
+import warren.cluster.network.NetworkTable;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeAddress;
@@ -312,6 +323,91 @@ final class WorkerAgentsTest {
         Workers.assertRefused(
                 "belongs to another network",
                 () -> Workers.join(agents.new Agent("late"), template));
+    }
+
+    @Test
+    void aNewNetworkAvoidsAWorkersUnnamedSubnet() throws IOException {
+        NetworkTable table = admin.components().gossip.networks().table();
+        int first = table.pick("vault", _ -> true).orElseThrow();
+        join(
+                "runner",
+                invite(
+                        new WorkerLimits(
+                                Nodes.LIMITS.overlay(),
+                                Map.of(first, WorkerLimits.UNNAMED),
+                                Set.of(),
+                                false,
+                                null)));
+
+        admin.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("vault", null, false));
+
+        assertNull(admin.components().gossip.networks().table().owner(first));
+    }
+
+    @Test
+    void aWorkerBelievesNoAdminThatItDoesNotKnow() throws IOException {
+        worker.powerOff();
+        Agent office = agents.join("office", admin);
+        admin.powerOff();
+        worker.restart();
+        var seeds = JoinAddress.tcp(Rejoiner.addresses(office.saved().own()));
+
+        assertThrows(
+                JoinDialer.NotJoinedException.class,
+                () -> worker.components().core.rejoiner().joinAt(seeds, null));
+    }
+
+    /// A worker that forwards a join could answer its second connection.
+    @Test
+    void aNewWorkerBelievesOnlyTheIssuerOfItsInvitation() throws IOException {
+        Agent office = agents.join("office", admin);
+        JoinServer issuer = admin.components().joins.server;
+        JoinServer other = office.components().joins.server;
+        JoinResponder.Cluster lying =
+                Stubs.of(
+                        JoinResponder.Cluster.class,
+                        (_, method, args) ->
+                                method.invoke(
+                                        method.getName().equals("invitedAs") ? issuer : other,
+                                        args));
+        SavedNode saved = office.saved();
+        List<ClusterSecret> secrets = office.components().gossip.keyring().clusterSecrets();
+        var connections = new AtomicInteger();
+        Agent forwarder = agents.new Agent("forwarder");
+        forwarder
+                .host()
+                .listen(
+                        51821,
+                        new JoinHandler() {
+                            @Override
+                            public JoinResponder responder() {
+                                return connections.getAndIncrement() == 0
+                                        ? issuer.responder()
+                                        : new JoinResponder(
+                                                saved.cluster().id(),
+                                                secrets,
+                                                saved.identity(),
+                                                lying,
+                                                office.host().random());
+                            }
+
+                            @Override
+                            public void install(JoinAction.Install wanted, IpAddress source)
+                                    throws IOException {
+                                other.install(wanted, source);
+                            }
+                        });
+        var request =
+                new JoinRequest(
+                        invite().invitation(),
+                        "late",
+                        List.of(),
+                        false,
+                        forwarder.host().address().toString(),
+                        null);
+
+        assertThrows(RefusedException.class, () -> agents.new Agent("late").join(request));
+        assertEquals(2, connections.get());
     }
 
     @Test

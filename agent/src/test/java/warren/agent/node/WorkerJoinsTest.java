@@ -27,8 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.machine.host.MemoryInternet;
 import warren.agent.machine.host.MemoryInternet.Uplink;
 import warren.agent.node.Agents.Agent;
+import warren.cluster.join.Invitation;
 import warren.cluster.node.Capability;
 import warren.cluster.node.FastCurves;
+import warren.cluster.node.HostPort;
 import warren.control.InitRequest;
 import warren.control.InviteRequest;
 import warren.control.LeaveRequest;
@@ -211,6 +213,18 @@ final class WorkerJoinsTest {
                 home.components().gossip.keyring().tags(),
                 office.components().gossip.keyring().tags());
         assertEquals("alive, relayed by vps", path(office, home));
+    }
+
+    @Test
+    void anInvitationHoldsTheNameUnderWhichAWorkerWasDialed() throws IOException {
+        var name = new HostPort("vps.example.com", 51821);
+        home.components().repeatedJoin.remember(name);
+        home.restart();
+        pass(30);
+
+        String invitation = Workers.invite(home, Workers.rights()).invitation();
+
+        assertTrue(Invitation.parse(invitation).seeds().contains(name));
     }
 
     @Test

@@ -11,6 +11,7 @@ import static warren.agent.node.Workers.rights;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,16 +25,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.ServiceId;
+import warren.agent.machine.dns.DnsHeader;
+import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.host.MemoryDns;
+import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.naming.holder.NameClaim;
+import warren.agent.naming.names.Dns;
 import warren.agent.node.Agents.Agent;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.NamedAddress;
 import warren.control.AccessRequest;
+import warren.control.ClusterContainer;
 import warren.control.DeviceRef;
 import warren.control.DeviceRequest;
 import warren.control.Diagnosis;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
+import warren.control.PromoteRequest;
 import warren.control.Routes;
 import warren.control.WorkerRights;
 import warren.net.IpAddress;
@@ -140,6 +148,64 @@ final class WorkerNamesTest {
                         .map(it -> it.name())
                         .sorted()
                         .toList());
+    }
+
+    @Test
+    void theListOfContainersAndRulesExplainAHiddenName() throws IOException {
+        worker.up("shop-blog-1", false);
+        run(worker, "edge", "proxy");
+        run(admin, "db");
+
+        String warnings =
+                admin.agent
+                        .daemon()
+                        .call(Routes.SET_ACCESS, new AccessRequest("db", "blog", null))
+                        .jsonText();
+
+        assertTrue(warnings.contains("other nodes ignore the name blog on vps"), warnings);
+        assertEquals(
+                List.of("other nodes ignore the name blog on vps"),
+                worker.problems(ProblemCode.NAME_HIDDEN).stream().map(Diagnosis::summary).toList());
+        ClusterContainer edge =
+                admin.agent.daemon().call(Routes.CONTAINERS).stream()
+                        .filter(it -> it.name().equals("edge"))
+                        .findFirst()
+                        .orElseThrow();
+        assertEquals(List.of("proxy"), edge.names());
+        assertTrue(edge.hidden().contains("edge"), edge::toString);
+    }
+
+    @Test
+    void whyAdvisesOnlyRulesThatCanAdmitAWorkersContainer() throws IOException {
+        run(admin, "db");
+        run(worker, "blog");
+        run(worker, "edge", "proxy");
+        admin.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest("db", "web", null));
+        hosts.pass(3);
+
+        for (DockerHost host : List.of(admin, worker)) {
+            String hidden = host.why("blog", "db");
+            assertTrue(
+                    hidden.contains("other nodes ignore the name blog on vps")
+                            && hidden.contains("access-denied"),
+                    hidden);
+            assertFalse(hidden.contains("--network warren"), hidden);
+            String listed = host.why("edge", "db");
+            assertTrue(listed.contains("warren access set db 'web,proxy'"), listed);
+        }
+        String byTitle = admin.why("db", "edge");
+        assertTrue(byTitle.contains("use the container's name proxy"), byTitle);
+    }
+
+    @Test
+    void whyOnAWorkerTestsItsOwnReplicas() throws IOException {
+        run(admin, "db");
+        run(admin, "proxy");
+        run(worker, "proxy");
+
+        String why = worker.why("proxy", "db");
+
+        assertTrue(why.contains("only this worker's replicas of proxy were tested"), why);
     }
 
     @ParameterizedTest
@@ -383,7 +449,111 @@ final class WorkerNamesTest {
         hosts.pass(3);
 
         assertRefused(
-                "another project's container on a worker", () -> admin.promote("staging-cache-1"));
+                "a container on a worker holds the name cache",
+                () -> admin.promote("staging-cache-1"));
+    }
+
+    @Test
+    void anAliasOnAWorkerKeepsItsClientsWhenStagingIsPromoted() throws IOException {
+        for (DockerHost host : List.of(worker, admin)) {
+            String project = host == worker ? "shop" : "staging";
+            host.docker.run(
+                    project + "-redis-1",
+                    DockerHost.compose(project, "redis"),
+                    List.of("redis", "cache"),
+                    "volume-" + project);
+            hosts.pass(3);
+        }
+
+        assertRefused(
+                "a container on a worker holds the name cache",
+                () -> admin.promote("staging-redis-1"));
+    }
+
+    @Test
+    void aProjectGetsNoSeparateClaimBesideAWorkersDatabase() throws IOException {
+        worker.runWithData("cache");
+        hosts.pass(3);
+        admin.up("shop-cache-1", true);
+        hosts.pass(3);
+
+        for (String project : Arrays.asList(null, "shop")) {
+            assertRefused(
+                    "a container on a worker holds the name cache",
+                    () ->
+                            admin.agent
+                                    .daemon()
+                                    .call(
+                                            Routes.PROMOTE,
+                                            new PromoteRequest("shop-cache-1", project, false)));
+        }
+    }
+
+    @Test
+    void aWorkerDoesNotChooseTheProjectOfAPromotedContainer() throws IOException {
+        IpAddress client = admin.up("blog-web-1", false);
+        IpAddress own = admin.up("blog-cache-1", false);
+        forge(run(worker, "proxy"), claim(ServiceId.hashed("blog", "cache"), 5));
+        admin.runWithData("cache");
+        passOnAdmins(3);
+
+        admin.promote("cache");
+        passOnAdmins(3);
+
+        assertEquals(Set.of(own), admin.resolve(client, "cache"));
+    }
+
+    @Test
+    void aLosingClaimDoesNotFailARepeatedPromotion() throws IOException {
+        IpAddress own = run(worker, "proxy");
+        IpAddress holder = admin.up("shop-cache-1", true);
+        hosts.pass(3);
+        forge(own, claim(ServiceId.hashed("other", "cache"), 5));
+        passOnAdmins(2);
+
+        admin.promote("shop-cache-1");
+
+        assertEquals(Set.of(holder), admin.resolve("cache"));
+    }
+
+    @Test
+    void noClaimLetsAForgottenAdminsOldDataReturn() throws IOException {
+        DockerHost office = hosts.join("office", admin);
+        office.runWithData("cache");
+        IpAddress own = run(worker, "proxy");
+        office.powerOff();
+        hosts.pass(30);
+        admin.agent.daemon().call(Routes.FORGET, new NodeRequest("office"));
+        admin.runWithData("cache");
+        hosts.pass(10);
+        admin.promote("cache");
+        hosts.pass(3);
+        forge(own, claim(ServiceId.NONE, 1L << 34));
+        admin.docker.remove("cache");
+        passOnAdmins(5);
+        IpAddress recreated = admin.runWithData("cache");
+        passOnAdmins(5);
+
+        office.boot(hosts.agents);
+        passOnAdmins(60);
+
+        assertEquals(Set.of(recreated), admin.resolve("cache"));
+    }
+
+    @Test
+    void aWorkerPromotesAnUnlistedNameWhateverAdminsHold() throws IOException {
+        admin.runWithData("pg");
+        worker.runWithData("pg");
+        hosts.pass(3);
+        IpAddress standby = worker.runWithData("standby", "pg");
+        hosts.pass(5);
+        worker.docker.remove("pg");
+        hosts.pass(5);
+
+        worker.promote("standby");
+        hosts.pass(1);
+
+        assertEquals(Set.of(standby), worker.resolve("pg"));
     }
 
     @Test
@@ -419,6 +589,12 @@ final class WorkerNamesTest {
         assertEquals(
                 List.of(sharing.agent.container().toString()),
                 admin.agent.daemon().call(Routes.SHARED).stream().map(it -> it.address()).toList());
+        for (DockerHost host : List.of(worker, sharing)) {
+            assertEquals(
+                    host == worker,
+                    host.problems(ProblemCode.NAME_HIDDEN).stream()
+                            .anyMatch(it -> it.line().contains("lacks `--share`")));
+        }
     }
 
     @Test
@@ -436,6 +612,18 @@ final class WorkerNamesTest {
         assertEquals(Set.of(IpAddress.parse(device.address())), admin.resolve("laptop.gate"));
         assertEquals(Set.of(), admin.resolve("laptop"));
         assertEquals(device.address(), admin.agent.resolve("laptop.gate.warren.internal"));
+        DnsQuery ipv6 = DnsQuery.parse(Dns.query("laptop.gate.warren.internal", "AAAA"), false);
+        assertEquals(
+                0,
+                DnsHeader.answerCount(
+                        admin.agent
+                                .host()
+                                .dns()
+                                .answer(
+                                        ipv6,
+                                        List.of(NodeNetwork.GATEWAY_IPV4),
+                                        MemoryDns::noUpstream)
+                                .join()));
         assertNotEquals(
                 device.address(), admin.agent.resolve("laptop.gate"), "may be a public name");
         assertRefused(
@@ -447,6 +635,8 @@ final class WorkerNamesTest {
                                         Routes.CREATE_NETWORK,
                                         new NetworkRequest("Gate", null, false)));
         IpAddress db = run(admin, "db");
+        String why = admin.why("db", "laptop.gate");
+        assertTrue(why.contains("use laptop.gate.warren.internal"), why);
         admin.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest("db", "laptop.gate", null));
         assertEquals(Set.of(IpAddress.parse(device.address())), admin.admitted(db));
         assertTrue(

@@ -141,7 +141,9 @@ public final class AddressPlan {
     }
 
     private static String outsideLimits(ContainerNetwork within) {
-        return "this node is a worker, and its invitation does not list the network " + within;
+        return "this node is a worker, and its invitation does not list the network "
+                + within
+                + "; `warren status` shows the networks that it may use";
     }
 
     /// Restores what [#toBytes()] saved; the node relies on these claims at once.

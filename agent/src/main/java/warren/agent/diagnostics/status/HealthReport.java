@@ -7,7 +7,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import warren.agent.base.problem.CheckResult;
@@ -112,10 +114,7 @@ public record HealthReport(
                 && found.stream().allMatch(ProblemCode.PEER_UNREACHABLE::matches)
                 && tested.stream().noneMatch(it -> it.isConnected() || it.route() != null)) {
             // The fault is probably near this node, so do not suggest forgetting the others.
-            return List.of(
-                    allSilent(
-                            silent.getLast().since(),
-                            tested.getFirst().has(PeerEvidence.Fact.NO_ENTRY_POINT)));
+            return List.of(allSilent(silent.getLast().since(), tested.getFirst().facts()));
         }
         List<Diagnosis> all = new ArrayList<>(found);
         int untested = silent.size() - tested.size();
@@ -169,15 +168,23 @@ public record HealthReport(
                 .toList();
     }
 
-    static Diagnosis allSilent(Instant since, boolean noEntryPoint) {
-        Diagnosis silence =
-                ProblemCode.PEER_UNREACHABLE
-                        .of("no other node has answered since " + PeerCause.TIME.format(since))
-                        .because(PeerCause.UNKNOWN)
+    /// @param facts of any of the peers
+    static Diagnosis allSilent(Instant since, Set<PeerEvidence.Fact> facts) {
+        boolean mayBeExcluded = facts.contains(PeerEvidence.Fact.NO_PUBLIC_ADMIN);
+        return Objects.requireNonNull(
+                CauseRow.when(
+                                true,
+                                ProblemCode.PEER_UNREACHABLE,
+                                "no other node has answered since " + PeerCause.TIME.format(since))
+                        .because(mayBeExcluded ? PeerCause.MAY_BE_EXCLUDED : PeerCause.UNKNOWN)
                         .fix(
                                 "if they are running, check this node's network and any upstream firewalls")
-                        .fix(PeerCause.RECONNECT);
-        return noEntryPoint ? silence.fix(PeerCause.ENTRY_POINT) : silence;
+                        .fix(mayBeExcluded, PeerCause.CHECK_MEMBERSHIP)
+                        .fix(true, PeerCause.RECONNECT)
+                        .fix(
+                                facts.contains(PeerEvidence.Fact.NO_ENTRY_POINT),
+                                PeerCause.ENTRY_POINT)
+                        .diagnosis());
     }
 
     static Diagnosis untested(int count, boolean afterOthers) {

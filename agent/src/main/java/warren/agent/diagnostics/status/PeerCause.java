@@ -63,6 +63,13 @@ record PeerCause(
                     "if all nodes changed address, pipe an invitation for the same role into `warren join -` on this node,"
                             + " or replace a lost public node with `warren invite --worker --dial HOST` on an admin");
 
+    static final Remedy CHECK_MEMBERSHIP =
+            Remedy.of(
+                    "if `warren peers` on an admin no longer lists this node, or the secret was rotated while this node was off, run `warren leave --force` here, and join with an invitation from `warren invite --worker --dial HOST`");
+
+    static final String MAY_BE_EXCLUDED =
+            "a worker that cannot connect to an admin is not told of its eviction";
+
     static final Remedy ENTRY_POINT =
             Remedy.of(
                     "if a network blocks UDP or WireGuard, set `websocket = 443` on a member that all nodes reach,"
@@ -182,6 +189,13 @@ record PeerCause(
                 when(onlyTunnel, PEER_UNREACHABLE, "the agent of " + silence())
                         .because("its tunnel is up, and " + UNKNOWN)
                         .fix(true, doctor()),
+                when(onlyProbes && mayBeExcluded(), PEER_UNREACHABLE, silence())
+                        .because(
+                                "its agent runs, so it has dropped this worker, or a firewall filters WireGuard")
+                        .fix(true, CHECK_MEMBERSHIP)
+                        .fix(
+                                "if a firewall between the nodes filters WireGuard, allow WireGuard there")
+                        .fix(has(Fact.NO_ENTRY_POINT), ENTRY_POINT),
                 when(onlyProbes && has(Fact.FILTERED), TUNNEL_FILTERED, silence())
                         .because(
                                 "the tunnel is silent, but its agent answers other UDP packets on the same port")
@@ -276,6 +290,7 @@ record PeerCause(
                         .because(
                                 alone,
                                 "this node reaches no peer at all, so the fault may be in its own network")
+                        .because(mayBeExcluded(), MAY_BE_EXCLUDED)
                         .because(
                                 isLostToAll(),
                                 "the nodes that this node reaches get no answer from it either, so its host is probably off or disconnected")
@@ -284,7 +299,8 @@ record PeerCause(
                                         + name()
                                         + " is running and connected, and test its host there",
                                 "warren doctor")
-                        .fix(isLongGone(), forget())
+                        .fix(mayBeExcluded(), CHECK_MEMBERSHIP)
+                        .fix(isLongGone() && !mayBeExcluded(), forget())
                         .fix(alone, RECONNECT)
                         .fix(alone && has(Fact.NO_ENTRY_POINT), ENTRY_POINT));
     }
@@ -380,6 +396,14 @@ record PeerCause(
                 && !othersReach()
                 && !has(Fact.STILL_SENDING)
                 && !has(Fact.JOIN_PORT_OPEN);
+    }
+
+    /// Whether this node may have been evicted, or missed too many rotations, without being told.
+    private boolean mayBeExcluded() {
+        return has(Fact.NO_PUBLIC_ADMIN)
+                && !othersConnected
+                && !has(Fact.JOIN_PORT_OPEN)
+                && !has(Fact.JOIN_PORT_REFUSED);
     }
 
     private boolean hearsThisNode() {

@@ -63,6 +63,10 @@ public record PeerEvidence(
         OVER_WEBSOCKET,
         /// Neither node has an address that the other can be expected to reach.
         BOTH_BEHIND_NAT,
+        /// This node is a worker, and no admin has a public address. A node learns of its eviction
+        /// only by connecting to an admin's join port.
+        NO_PUBLIC_ADMIN,
+
         /// The cluster has no entry point for nodes without UDP.
         NO_ENTRY_POINT,
         /// See [EntryPointCause#needsEntryPoint].

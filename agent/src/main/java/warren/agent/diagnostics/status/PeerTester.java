@@ -311,12 +311,15 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
                 .anyMatch(it -> RestrictedNetworks.isEntryPointInUse(core.map().get(), it))) {
             facts.add(Fact.USES_ENTRY_POINT);
         }
-        // A node behind NAT advertises a private address first, and then the NAT's address.
-        if (core.map().get().paths().nat() != null
-                && peer.content().endpoints().stream()
-                        .limit(1)
-                        .noneMatch(PublicAddresses::isPublic)) {
+
+        if (core.map().get().paths().nat() != null && isBehindNat(peer)) {
             facts.add(Fact.BOTH_BEHIND_NAT);
+        }
+        if (core.map().get().own().isWorker()
+                && core.map().get().peers().stream()
+                        .map(Member::record)
+                        .allMatch(it -> it.isWorker() || isBehindNat(it))) {
+            facts.add(Fact.NO_PUBLIC_ADMIN);
         }
         if (Collections.disjoint(
                 core.gossip().keyring().epochs().stream().map(Epoch::tag).toList(),
@@ -391,5 +394,10 @@ public record PeerTester(NodeCore core, PathLoop paths, DiagnosticClient client,
 
     static String shortId(NodeId id) {
         return id.toString().substring(0, SHORT_ID);
+    }
+
+    /// A node behind NAT advertises a private address first, and then the NAT's address.
+    private static boolean isBehindNat(NodeRecord node) {
+        return node.content().endpoints().stream().limit(1).noneMatch(PublicAddresses::isPublic);
     }
 }

@@ -58,7 +58,7 @@ public final class Explainer {
     public WhyResult why(WhyRequest request) throws IOException {
         List<String> notes = new ArrayList<>();
         String from = request.from();
-        List<Target> named = from == null ? List.of(targets.node(null)) : targets.find(from);
+        List<Target> named = from == null ? List.of(targets.node(null)) : targets.findSources(from);
         List<Target> sources = from == null ? named : sources(from, named, request.to(), notes);
         Target first = sources.getFirst();
         String sourceName = from == null ? first.name() : label(from, named);
@@ -156,7 +156,7 @@ public final class Explainer {
     private List<Target> sources(String name, List<Target> named, String to, List<String> notes)
             throws IOException {
         if (!named.isEmpty()) {
-            return Destinations.limit(named, MAX_SOURCES, name, notes);
+            return Destinations.limit(testable(named, name, notes), MAX_SOURCES, name, notes);
         }
         if (Service.hasPort(name)) {
             throw RefusedException.of(
@@ -172,6 +172,16 @@ public final class Explainer {
             throw placed.explain(targets.notFound(name));
         }
         return owners(name, placed, notes);
+    }
+
+    /// A worker may not ask other nodes to test their containers.
+    private List<Target> testable(List<Target> sources, String name, List<String> notes) {
+        List<Target> own = sources.stream().filter(it -> it.node() == null).toList();
+        if (!client.map().get().own().isWorker() || own.isEmpty() || own.size() == sources.size()) {
+            return sources;
+        }
+        notes.add("only this worker's replicas of " + name + " were tested; an admin can test all");
+        return own;
     }
 
     /// The owners to test. Adds a note about each, and about each container that is left out.

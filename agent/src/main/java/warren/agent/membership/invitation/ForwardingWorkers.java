@@ -19,6 +19,8 @@ record ForwardingWorkers(MembersView view) {
     /// How many addresses of workers an invitation lists.
     private static final int MAX_ADDRESSES = 6;
 
+    private static final int MAX_NAMES = 2;
+
     /// The live workers that use no relay: this node's relays first, and then the public ones.
     private Stream<NodeRecord> all() {
         return view.alive().stream()
@@ -52,9 +54,18 @@ record ForwardingWorkers(MembersView view) {
 
     /// Adds the workers' addresses to this node's. The likelier ones come first, because each
     /// address that does not answer costs a new node three seconds.
-    List<HostPort> seeds(List<HostPort> own, boolean isBehindNat) {
+    ///
+    /// @param saved where this node has reached members. A DNS name among them also leads to a
+    ///     worker's replacement
+    List<HostPort> seeds(List<HostPort> own, List<HostPort> saved, boolean isBehindNat) {
+        Stream<HostPort> names =
+                saved.stream()
+                        .filter(it -> !it.isLiteral())
+                        .limit(all().findAny().isPresent() ? MAX_NAMES : 0);
         Stream<HostPort> workers =
-                all().flatMap(it -> Rejoiner.addresses(it).stream()).limit(MAX_ADDRESSES);
+                Stream.concat(
+                        all().flatMap(it -> Rejoiner.addresses(it).stream()).limit(MAX_ADDRESSES),
+                        names);
         return (isBehindNat && isAnyPublic()
                         ? Stream.concat(workers, own.stream())
                         : Stream.concat(own.stream(), workers))

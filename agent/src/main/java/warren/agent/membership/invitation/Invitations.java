@@ -198,6 +198,7 @@ public final class Invitations implements InvitationIssuer, Feature {
         return forwarders()
                 .seeds(
                         Stream.concat(addresses.stream(), localSeeds.get().stream()).toList(),
+                        core.settings().current().seeds(),
                         core.map().get().paths().nat() != null);
     }
 

@@ -144,6 +144,10 @@ public record NetworkChoice(NodeCore core, Names names) {
         if (networks.stream().anyMatch(it -> count(name, it) > 0)) {
             return null;
         }
+        Diagnosis hidden = names.hidden(name);
+        if (hidden != null) {
+            return hidden.cause();
+        }
         List<String> others = otherNetworksWith(name, networks);
         return "nothing on %s %s is named %s yet%s"
                 .formatted(

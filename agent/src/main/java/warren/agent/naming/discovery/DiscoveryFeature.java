@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.Settings;
 import warren.agent.base.store.NodeFiles;
+import warren.agent.machine.container.Container;
 import warren.agent.membership.feature.Check;
 import warren.agent.membership.feature.Feature;
 import warren.agent.membership.feature.NodeCore;
@@ -17,6 +18,7 @@ import warren.agent.membership.map.NetworkMap;
 import warren.cluster.node.Member;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.policy.WorkerPolicy;
+import warren.control.Diagnosis;
 import warren.control.Routes;
 import warren.control.SharedContainer;
 import warren.net.IpAddress;
@@ -47,7 +49,24 @@ public final class DiscoveryFeature implements Feature, AutoCloseable {
         registry.addRoute(Routes.SHARED, _ -> shared());
         if (loop != null) {
             registry.addFindings(Check.CONTAINERS, loop::problems);
+        } else if (!WorkerPolicy.mayShare(core.saved().own())) {
+            registry.addFinding(Check.CONTAINERS, this::ignoredLabels);
         }
+    }
+
+    /// Without a proxy of its own, nothing reads the labels of a worker that may not share them.
+    private @Nullable Diagnosis ignoredLabels() {
+        NetworkMap map = core.map().get();
+        List<String> shared =
+                map.local().containers().stream()
+                        .filter(it -> !it.names().availability().shares().isEmpty())
+                        .map(Container::title)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return shared.isEmpty()
+                ? null
+                : DiscoveryProblems.notSharedByWorker(map.own().name(), shared);
     }
 
     public void start() {

@@ -60,4 +60,17 @@ final class DiscoveryProblems {
                         "if " + node + " is gone for good, run this on an admin",
                         "warren forget " + ShellText.quote(node));
     }
+
+    static Diagnosis notSharedByWorker(String worker, List<String> containers) {
+        return ProblemCode.NAME_HIDDEN
+                .of(
+                        "other nodes ignore the shared labels of "
+                                + NameList.of(containers, 3)
+                                + " on "
+                                + worker)
+                .because(worker + " is a worker, and its invitation lacks `--share`")
+                .fix("run the container on an admin, or list it in the proxy's own configuration")
+                .fix(
+                        "to let this worker change the routes of proxies, evict it, run `warren leave --force` there, and invite it again with `--share`");
+    }
 }

@@ -23,6 +23,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.node.WorkerLimits;
 import warren.control.ClusterContainer;
 import warren.control.ClusterContainer.Kind;
 import warren.control.DeviceReport;
@@ -179,8 +180,14 @@ final class ContainerList {
             PublishedContainer published,
             Kind kind) {
         String network = networkName(address);
+        WorkerLimits limits = node.content().limits();
+        List<String> hidden =
+                published.dnsNames().stream()
+                        .filter(it -> limits != null && !limits.allows(it))
+                        .toList();
         Map<Boolean, List<String>> names =
                 published.dnsNames().stream()
+                        .filter(it -> !hidden.contains(it))
                         .collect(Collectors.partitioningBy(it -> table.isSuperseded(it, address)));
         boolean known = !state.equals(UNKNOWN);
         return new ClusterContainer(
@@ -198,6 +205,7 @@ final class ContainerList {
                                 names.getOrDefault(true, List.of()).stream())
                         .sorted()
                         .toList(),
+                hidden,
                 kind);
     }
 }

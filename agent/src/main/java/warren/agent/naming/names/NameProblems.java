@@ -8,7 +8,7 @@ import warren.control.Diagnosis;
 import warren.control.text.NameList;
 
 /// The text of the problems with this node's names. Pure.
-final class NameProblems {
+public final class NameProblems {
     private NameProblems() {}
 
     static Diagnosis devicesUnserved(String cause) {
@@ -58,7 +58,7 @@ final class NameProblems {
     }
 
     /// @param names not empty
-    static Diagnosis hidden(String worker, List<String> names) {
+    public static Diagnosis hidden(String worker, List<String> names) {
         return ProblemCode.NAME_HIDDEN
                 .of("other nodes ignore the name " + NameList.of(names, 3) + " on " + worker)
                 .because(

@@ -61,12 +61,14 @@ public record NameView(NameTable table, Scope scope) {
                                         it.names().project().name(), NamedAddress.ofTitle(name)));
     }
 
-    /// Whether only a suffix such as `.all` gives the name replicas, which DNS finds only with the
-    /// domain.
+    /// Whether DNS finds the name's replicas only with the domain, as for `web.all` or a worker's
+    /// device.
     public boolean needsDomain(String name) {
-        return scope.find(table, NamedAddress.ofTitle(name), false, Selection.EVERY).isEmpty()
+        String wanted = NamedAddress.ofTitle(name);
+        return scope.find(table, wanted, false, Selection.EVERY).stream()
+                        .allMatch(it -> table.isDeviceOfWorker(wanted, it))
                 && !replicas(name).isEmpty()
-                && !NamedAddress.ofTitle(name).endsWith("." + Names.SEARCH_DOMAIN);
+                && !wanted.endsWith("." + Names.SEARCH_DOMAIN);
     }
 
     /// Whether the client and this container belong to different Compose projects.

@@ -404,6 +404,11 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return WorkerReports.hidden(name, map.get(), gossip.names().all());
     }
 
+    /// See [WorkerReports#hiddenAt].
+    public List<IpAddress> hiddenAt(String name) {
+        return WorkerReports.hiddenAt(name, map.get(), gossip.names().all());
+    }
+
     /// Tests DNS from inside the containers, for `warren doctor`. Blocks.
     public List<CheckResult> check() {
         return new DnsCheck(listeners).run(publisher.local());

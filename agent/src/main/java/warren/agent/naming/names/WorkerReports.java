@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.membership.map.NetworkMap;
@@ -12,6 +14,8 @@ import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.WorkerLimits;
 import warren.control.Diagnosis;
+import warren.control.Remedy;
+import warren.net.IpAddress;
 
 /// Explains the names that the limits of workers hide. Pure.
 final class WorkerReports {
@@ -31,7 +35,7 @@ final class WorkerReports {
                                         !it.isUnnamed()
                                                 && Collections.disjoint(
                                                         it.names().dnsNames(), limits.names()))
-                        .map(Container::title)
+                        .map(WorkerReports::nameToList)
                         .sorted()
                         .distinct()
                         .toList();
@@ -42,17 +46,51 @@ final class WorkerReports {
     /// Null if no worker does so.
     static @Nullable Diagnosis hidden(
             String name, NetworkMap map, Map<NodeId, List<NamedAddress>> published) {
+        List<IpAddress> found = hiddenAt(name, map, published);
+        NodeId worker = found.isEmpty() ? null : map.owner(found.getFirst());
+        Member member = worker == null ? null : map.member(worker);
+        if (member == null) {
+            return null;
+        }
+        WorkerLimits limits = Objects.requireNonNull(member.record().content().limits());
+        Diagnosis hidden =
+                NameProblems.hidden(member.record().name(), List.of(NamedAddress.ofTitle(name)));
+        return published.getOrDefault(member.id(), List.of()).stream()
+                .filter(it -> it.address().equals(found.getFirst()) && limits.allows(it.name()))
+                .findFirst()
+                .map(
+                        it ->
+                                hidden.withRemedies(
+                                        List.of(
+                                                Remedy.of(
+                                                        "use the container's name " + it.name()))))
+                .orElse(hidden);
+    }
+
+    /// The containers of other workers that have this name, although the name does not count.
+    static List<IpAddress> hiddenAt(
+            String name, NetworkMap map, Map<NodeId, List<NamedAddress>> published) {
         String wanted = NamedAddress.ofTitle(name);
+        List<IpAddress> found = new ArrayList<>();
         for (Member peer : map.peers()) {
             WorkerLimits limits = peer.record().content().limits();
             if (limits != null
                     && !limits.allows(wanted)
-                    && !wanted.equalsIgnoreCase(peer.record().name())
-                    && published.getOrDefault(peer.id(), List.of()).stream()
-                            .anyMatch(it -> it.name().equals(wanted))) {
-                return NameProblems.hidden(peer.record().name(), List.of(wanted));
+                    && !wanted.equalsIgnoreCase(peer.record().name())) {
+                published.getOrDefault(peer.id(), List.of()).stream()
+                        .filter(
+                                it ->
+                                        it.name().equals(wanted)
+                                                && peer.id().equals(map.owner(it.address())))
+                        .forEach(it -> found.add(it.address()));
             }
         }
-        return null;
+        return found;
+    }
+
+    /// A Compose service keeps its name when its containers are replaced.
+    private static String nameToList(Container container) {
+        String service = container.names().project().service();
+        return service.isEmpty() ? container.title() : service;
     }
 }

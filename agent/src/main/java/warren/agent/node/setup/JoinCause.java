@@ -203,7 +203,15 @@ public record JoinCause(List<FailedDial> dials, Credential credential) {
                                             + " and put it in any template that holds the old one",
                                     credential.inviteCommand()),
                             Remedy.of("if the issuer has another address, add `--via HOST`"));
-            case CLOSED -> new Row(member + " closed the connection early", CHECK_MEMBER);
+            case CLOSED ->
+                    new Row(
+                            member + " closed the connection early",
+                            CHECK_MEMBER,
+                            Remedy.of(
+                                    "if that address belongs to a worker, which only forwards joins, check there that "
+                                            + (invited ? "the issuer" : "an admin")
+                                            + " is alive",
+                                    "warren peers"));
             case INVALID_REPLY ->
                     new Row(
                             "the server that answered does not behave like a member",

@@ -157,6 +157,11 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
         connect(new JoinSeeds(JoinAddress.tcp(List.of(member))), null);
     }
 
+    /// Saves an address at which a member was reached.
+    public void remember(HostPort member) throws IOException {
+        reconciler.run(() -> saveSeeds(List.of(member)));
+    }
+
     private void withInvitation(
             JoinRequest request, Credential kind, JoinSeeds seeds, NodeId issuer)
             throws IOException {

@@ -84,6 +84,7 @@ class HttpApiTest {
                                 false,
                                 List.of(),
                                 List.of(),
+                                List.of(),
                                 ClusterContainer.Kind.CONTAINER));
         node.routes.add(Routes.CONTAINERS, _ -> containers);
         assertEquals(containers, client.containers());

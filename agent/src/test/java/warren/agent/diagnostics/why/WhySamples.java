@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import warren.agent.diagnostics.why.observe.ConnectionProblems;
 import warren.agent.diagnostics.why.observe.EndFacts;
@@ -61,7 +62,8 @@ public final class WhySamples {
                         Ports.parse(":5432/tcp"),
                         occupied,
                         Set.of(),
-                        Set.of("front", "back"));
+                        Set.of("front", "back"),
+                        Map.of());
         return ConnectionPlanner.isolation(
                 from, List.of(own), to, "back", networks, advice.remedy());
     }

@@ -20,6 +20,7 @@ public final class DiscoverySamples {
                 DiscoveryProblems.stale(
                         List.of(DiscoveryApiTest.container(2, "web", Readiness.READY, Map.of()))),
                 DiscoveryProblems.incomplete(List.of("host-b"), false),
+                DiscoveryProblems.notSharedByWorker("vps", List.of("blog")),
                 DiscoveryProblems.incomplete(List.of("host-b"), true));
     }
 }

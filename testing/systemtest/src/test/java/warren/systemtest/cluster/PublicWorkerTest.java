@@ -47,12 +47,15 @@ final class PublicWorkerTest {
         hotel.machine()
                 .sh(
                         "nft 'table inet own { chain out { type filter hook output priority 0; oifname eth0 meta l4proto { tcp, udp } th dport != 443 drop; }; }'");
+        WarrenNode late = Dist.node(internet, "late", 6);
+        a.machine().sh("rm /etc/hosts; echo 10.9.0.3 vps.test >/etc/hosts");
+        late.machine().sh("rm /etc/hosts; echo 10.9.0.4 vps.test >/etc/hosts");
         vps.configure("websocket = 443");
         a.init();
         a.container("db", ON_A);
-        List.of(b, vps, next, hotel).forEach(WarrenNode::startAgent);
+        List.of(b, vps, next, hotel, late).forEach(WarrenNode::startAgent);
 
-        join(vps, "worker", a.warren("invite", "--worker", "--dial", "10.9.0.3"));
+        join(vps, "worker", a.warren("invite", "--worker", "--dial", "vps.test"));
         a.await("it knows the entry point", agent -> agent.peers().getFirst().acceptsWebSocket());
         join(b, "admin", a.warren("invite"));
         b.container("web", null);
@@ -64,13 +67,25 @@ final class PublicWorkerTest {
         hotel.awaitPing("job", ON_A);
         hotel.warren("leave", "--force").orFail();
 
+        Command.Result template = a.warren("invite", "--worker");
         internet.cable(3, false);
         List.of(a, b).forEach(node -> node.awaitAlivePeers(0));
         for (WarrenNode admin : List.of(a, b)) {
             join(next, "worker", admin.warren("invite", "--worker", "--dial", "10.9.0.4"));
         }
         b.awaitPing("web", ON_A);
+        join(late, "worker", template);
+        late.warren("leave", "--force").orFail();
         a.warren("evict", "vps", "--yes").orFail();
         List.of(a, b, next).forEach(WarrenNode::awaitHealthy);
+
+        a.warren("evict", "next", "--yes").orFail();
+        next.await(
+                "it suggests that it may be evicted",
+                agent ->
+                        agent.status()
+                                .diagnoses()
+                                .toString()
+                                .contains("no longer lists this node"));
     }
 }

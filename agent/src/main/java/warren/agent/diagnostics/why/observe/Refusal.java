@@ -52,14 +52,23 @@ public record Refusal(
 
     /// For a client whose Compose service has the name of a service in the target's own project.
     ///
-    /// @param entry the name by which a rule admits the client nevertheless
-    public Diagnosis deniedToOtherProject(String clientService, String entry) {
+    /// @param entry the name by which a rule admits the client nevertheless; null if there is none
+    public Diagnosis deniedToOtherProject(String clientService, @Nullable String entry) {
         Diagnosis denied =
                 base().because(
                                 "in the rule, %s means the service of %s's own Compose project, and %s belongs to another project"
                                         .formatted(clientService, target, client))
                         .fix("let " + client + " use a service of its own project");
-        return admit(denied, "only if both projects are meant to use " + target + ", ", entry);
+        return entry == null
+                ? denied
+                : admit(denied, "only if both projects are meant to use " + target + ", ", entry);
+    }
+
+    /// For a client that no rule can name.
+    ///
+    /// @param hidden explains why its names do not count
+    public Diagnosis deniedToHiddenClient(Diagnosis hidden) {
+        return base().because(hidden.cause()).withRemedies(hidden.remedies());
     }
 
     public Diagnosis unconfirmed(String node) {

@@ -18,9 +18,12 @@ import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.map.Restricted;
 import warren.agent.naming.access.Admissions;
 import warren.agent.naming.access.ClientSelector;
+import warren.agent.naming.names.NameProblems;
 import warren.agent.naming.names.Names;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
+import warren.control.ClusterContainer;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
@@ -136,15 +139,35 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
             return refusal.unconfirmed(map.own().name());
         }
         String service = names.serviceNameOf(source);
+        NodeId owner = map.owner(source);
+        boolean isOnWorker = map.isOtherWorker(owner);
+        String name = isOnWorker ? names.nameOf(source) : refusal.client();
+        if (name == null) {
+            return refusal.deniedToHiddenClient(
+                    NameProblems.hidden(
+                            map.name(Objects.requireNonNull(owner)), List.of(titleOf(source))));
+        }
         String project = Objects.requireNonNullElse(target.project(), "");
         if (service == null
                 || !names.hasService(project, service)
                 || !names.isInOtherProject(source, project)) {
-            return refusal.denied(Objects.requireNonNullElse(service, refusal.client()));
+            return refusal.denied(Objects.requireNonNullElse(service, name));
+        }
+        if (isOnWorker) {
+            return refusal.deniedToOtherProject(service, null);
         }
         String other = names.projectNameOf(source);
         return refusal.deniedToOtherProject(
                 service, other == null ? refusal.client() : service + "." + other);
+    }
+
+    private String titleOf(IpAddress container) {
+        return names.containers().stream()
+                .filter(it -> it.address().equals(container.toString()))
+                .map(ClusterContainer::name)
+                .filter(it -> !it.isEmpty())
+                .findFirst()
+                .orElse(container.toString());
     }
 
     /// Null unless the source is a limited device on this node that may not make the connection.

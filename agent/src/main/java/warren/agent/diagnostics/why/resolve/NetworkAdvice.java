@@ -4,6 +4,7 @@ package warren.agent.diagnostics.why.resolve;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -27,13 +28,15 @@ import warren.control.text.ShellText;
 /// @param occupied the networks that have members besides the two ends and their replicas
 /// @param internal the networks that are known to give no external access
 /// @param named the names of all the cluster's isolated networks
+/// @param workers the networks that each worker may use, by its name
 public record NetworkAdvice(
         End client,
         End server,
         Ports ports,
         Set<String> occupied,
         Set<String> internal,
-        Set<String> named) {
+        Set<String> named,
+        Map<String, List<String>> workers) {
     /// Leaves room for a second name and a number in the 63 characters of a network's name.
     private static final int MAX_NAME_PART = 28;
 
@@ -118,8 +121,14 @@ public record NetworkAdvice(
                                 it.equals(Names.COMMON_NETWORK)
                                         ? mayJoinCommon
                                         : !occupied.contains(it))
+                .filter(it -> mayUse(end, it))
                 .filter(it -> !end.isConfined || internal.contains(it))
                 .min(Comparator.comparing(it -> !it.equals(Names.COMMON_NETWORK)));
+    }
+
+    private boolean mayUse(End end, String network) {
+        List<String> listed = workers.get(end.node);
+        return listed == null || listed.contains(network);
     }
 
     private Remedy connectClient(String network) {
@@ -182,6 +191,19 @@ public record NetworkAdvice(
         String create = "warren network create --internal " + network;
         String advice =
                 "give %s and %s a network of their own: ".formatted(client.name, server.name);
+        List<String> limited =
+                Stream.of(client, server)
+                        .filter(it -> !mayUse(it, network))
+                        .map(End::node)
+                        .distinct()
+                        .toList();
+        if (!limited.isEmpty()) {
+            return Remedy.of(
+                    advice
+                            + "run this on an admin. A worker may use only the networks of its invitation, so then evict %s, run `warren leave --force` there, invite it again with `--network %s` added, and repeat `warren why`"
+                                    .formatted(String.join(" and ", limited), network),
+                    create);
+        }
         if (server.kind == Kind.OTHER_CONTAINER) {
             return Remedy.of(
                     advice
@@ -190,6 +212,10 @@ public record NetworkAdvice(
                             + OUTSIDE_DOCKER
                             + ". Then repeat `warren why`",
                     create);
+        }
+        if (workers.containsKey(server.node)
+                && server.kind == Kind.CONTAINER) { // the network exists
+            return connect(server, network, serverRule());
         }
         return server.kind == Kind.DEVICE
                 ? Remedy.of(

@@ -3,7 +3,9 @@ package warren.agent.diagnostics.why.resolve;
 
 import static java.util.stream.Collectors.toSet;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -12,11 +14,15 @@ import warren.agent.diagnostics.why.resolve.NetworkAdvice.End;
 import warren.agent.diagnostics.why.resolve.NetworkAdvice.Kind;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.Ports;
+import warren.agent.membership.member.MembersView;
+import warren.agent.membership.member.WorkerRoles;
 import warren.agent.naming.names.Names;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.cluster.network.NetworkTable;
+import warren.cluster.node.Member;
 import warren.control.ClusterContainer;
 import warren.control.Remedy;
+import warren.control.WorkerRights;
 import warren.net.IpAddress;
 
 /// Collects the facts about the cluster's networks that [NetworkAdvice] needs. Thread-safe.
@@ -69,7 +75,22 @@ public record NetworkSurvey(TargetResolver targets) {
                         .map(Definition::name)
                         .collect(toSet());
         Set<String> named = table.definitions().stream().map(Definition::name).collect(toSet());
-        return new NetworkAdvice(client, server, ports, occupied, internal, named).remedy();
+        return new NetworkAdvice(client, server, ports, occupied, internal, named, workers())
+                .remedy();
+    }
+
+    private Map<String, List<String>> workers() {
+        MembersView view = targets.gossip().view();
+        Map<String, List<String>> all = new HashMap<>();
+        Stream.concat(Stream.of(view.own()), view.listed().stream().map(Member::record))
+                .forEach(
+                        node -> {
+                            WorkerRights rights = WorkerRoles.rights(node, table());
+                            if (rights != null) {
+                                all.put(node.name(), rights.networks());
+                            }
+                        });
+        return all;
     }
 
     private End end(Target target) {

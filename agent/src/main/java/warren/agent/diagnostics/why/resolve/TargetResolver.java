@@ -79,6 +79,18 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         return List.of();
     }
 
+    /// Like [#find], but also accepts the names that a worker's limits hide. A client needs no name
+    /// in DNS.
+    public List<Target> findSources(String wanted) throws RefusedException {
+        List<Target> found = find(wanted);
+        return found.isEmpty() ? distinct(replicasAt(names.hiddenAt(wanted), wanted)) : found;
+    }
+
+    private List<Target> distinct(List<Target> attachments) {
+        Set<IpAddress> seen = new HashSet<>();
+        return attachments.stream().filter(it -> seen.addAll(addressesOf(it))).toList();
+    }
+
     boolean owns(Member peer, IpAddress address) {
         return peer.id().equals(map.get().owner(address));
     }
@@ -179,10 +191,7 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         addresses.sort(
                 Comparator.comparing((IpAddress it) -> !network(it).isCommon())
                         .thenComparing(Comparator.naturalOrder()));
-        Set<IpAddress> seen = new HashSet<>();
-        return replicasAt(addresses, name).stream()
-                .filter(it -> seen.addAll(addressesOf(it)))
-                .toList();
+        return distinct(replicasAt(addresses, name));
     }
 
     /// The containers that a name of the form `NAME.NETWORK` means for the clients on that network.

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -104,7 +105,8 @@ class NetworkAdviceTest {
                             Ports.parse(":5432/tcp"),
                             rules.get("other").keySet(),
                             internal,
-                            named)
+                            named,
+                            Map.of())
                     .remedy();
         }
 
@@ -220,7 +222,13 @@ class NetworkAdviceTest {
 
         Remedy remedy =
                 new NetworkAdvice(
-                                web, node, Ports.ALL, Set.of(), Set.of("sealed"), Set.of("sealed"))
+                                web,
+                                node,
+                                Ports.ALL,
+                                Set.of(),
+                                Set.of("sealed"),
+                                Set.of("sealed"),
+                                Map.of())
                         .remedy();
 
         assertFalse(remedy.line().contains("connect"), remedy::line);
@@ -232,11 +240,43 @@ class NetworkAdviceTest {
                 List.of("_", "Shop_DB.1", "x".repeat(27) + "-" + "y".repeat(90), "10.100.0.2")) {
             var end = new End(Kind.CONTAINER, name, "a", null, List.of("back"), true, true);
             Remedy remedy =
-                    new NetworkAdvice(end, end, Ports.ALL, Set.of("back"), Set.of(), Set.of("back"))
+                    new NetworkAdvice(
+                                    end,
+                                    end,
+                                    Ports.ALL,
+                                    Set.of("back"),
+                                    Set.of(),
+                                    Set.of("back"),
+                                    Map.of())
                             .remedy();
             Matcher create = CREATE.matcher(remedy.command());
 
             assertTrue(create.find() && NetworkEntry.isName(create.group(2)), remedy::line);
         }
+    }
+
+    @Test
+    void aWorkerIsSentOnlyToNetworksOfItsInvitation() {
+        var proxy = new End(Kind.CONTAINER, "proxy", "vps", null, List.of("front"), true, false);
+        var db = new End(Kind.CONTAINER, "db", "home", null, List.of("back"), true, false);
+        Function<List<String>, Remedy> withNetworks =
+                listed ->
+                        new NetworkAdvice(
+                                        proxy,
+                                        db,
+                                        Ports.ALL,
+                                        Set.of(),
+                                        Set.of(),
+                                        Set.of("front", "back"),
+                                        Map.of("vps", listed))
+                                .remedy();
+
+        assertTrue(withNetworks.apply(List.of("front", "back")).command().endsWith(" back proxy"));
+        Remedy limited = withNetworks.apply(List.of("front"));
+        assertEquals("warren network create --internal proxy-db", limited.command());
+        assertTrue(
+                limited.text().contains("evict vps")
+                        && limited.text().contains("`--network proxy-db`"),
+                limited::text);
     }
 }

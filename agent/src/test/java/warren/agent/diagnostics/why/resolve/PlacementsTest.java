@@ -37,7 +37,14 @@ public class PlacementsTest {
     private static Function<End, Remedy> forClientOn(String network) {
         var web = new End(Kind.CONTAINER, "web", "a", null, List.of(network), false, false);
         return server ->
-                new NetworkAdvice(web, server, Ports.parse(":80/tcp"), Set.of(), Set.of(), Set.of())
+                new NetworkAdvice(
+                                web,
+                                server,
+                                Ports.parse(":80/tcp"),
+                                Set.of(),
+                                Set.of(),
+                                Set.of(),
+                                Map.of())
                         .remedy();
     }
 
