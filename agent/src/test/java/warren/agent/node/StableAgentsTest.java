@@ -121,6 +121,9 @@ class StableAgentsTest {
     void theAddressWorksAgainAfterLeaveAndJoinWithoutAnotherLookup() throws IOException {
         String address = resolve();
         a.daemon().call(Routes.LEAVE, new LeaveRequest(true));
+        assertFalse(
+                Files.readString(a.runDirectory().resolve("backup/stable-addresses.json"))
+                        .contains(c.container().toString()));
         setState(c, Readiness.STOPPING);
         kernel.history.clear();
 
@@ -131,9 +134,6 @@ class StableAgentsTest {
         agents.pass(Duration.ofSeconds(10));
 
         assertEquals(Set.of(b.container()), replicas(address));
-        assertTrue(
-                kernel.history.stream()
-                        .noneMatch(it -> it.toString().contains(c.container().toString())));
     }
 
     @Test
