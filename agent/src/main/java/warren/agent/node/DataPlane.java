@@ -108,7 +108,7 @@ final class DataPlane implements Feature {
         containers.setEphemeral(core.saved().settings().forgetAfter() != null);
         WorkerLimits limits = core.saved().own().content().limits();
         if (limits != null) {
-            containers.limitTo(limits);
+            containers.limitTo(limits, it -> gossip.networks().table().title(it));
         }
         containers.useClock(host);
         containers.avoid(gossip::pendingPeers);

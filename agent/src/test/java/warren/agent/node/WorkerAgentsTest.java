@@ -144,7 +144,7 @@ final class WorkerAgentsTest {
 
         assertEquals(runner.saved().own().id(), admin.components().core.map().get().owner(job));
         String line = Diagnosis.of(assertThrows(RefusedException.class, runner::attach)).line();
-        assertTrue(line.contains("its invitation does not list the network"), line);
+        assertTrue(line.contains("its invitation does not list the network warren"), line);
     }
 
     @Test

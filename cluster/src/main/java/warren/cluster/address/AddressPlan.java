@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
@@ -92,6 +93,7 @@ public final class AddressPlan {
 
     private boolean ephemeral;
     private @Nullable WorkerLimits limits;
+    private Function<ContainerNetwork, String> titles = ContainerNetwork::toString;
     private InstantSource clock = CounterCeiling.NO_CLOCK;
 
     /// Cached, because most calls pass the same list of members as the previous call.
@@ -132,17 +134,21 @@ public final class AddressPlan {
 
     /// Makes this the plan of a worker. Other nodes would refuse its whole record for one claim
     /// outside its networks. Call it before any allocation.
-    public void limitTo(WorkerLimits workerLimits) {
+    ///
+    /// @param networkTitles what users call each network
+    public void limitTo(
+            WorkerLimits workerLimits, Function<ContainerNetwork, String> networkTitles) {
         limits = workerLimits;
+        titles = networkTitles;
     }
 
     private boolean mayUse(ContainerNetwork within) {
         return limits == null || limits.hasNetwork(within.number());
     }
 
-    private static String outsideLimits(ContainerNetwork within) {
+    private String outsideLimits(ContainerNetwork within) {
         return "this node is a worker, and its invitation does not list the network "
-                + within
+                + titles.apply(within)
                 + "; `warren status` shows the networks that it may use";
     }
 

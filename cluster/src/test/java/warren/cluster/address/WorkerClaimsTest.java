@@ -98,7 +98,7 @@ final class WorkerClaimsTest {
 
     @Test
     void aWorkerGivesUpAnAddressInAnAdminsBlock() {
-        worker.limitTo(Nodes.LIMITS);
+        worker.limitTo(Nodes.LIMITS, Object::toString);
         worker.restoreClaims(List.of(new Claim(BLOCK.prefix(), 1)));
         worker.adopt("db", DB);
         List<Member> others = List.of(Nodes.member(ADMIN, MemberState.ALIVE, BLOCK));
@@ -114,7 +114,7 @@ final class WorkerClaimsTest {
     @Test
     void aWorkerClaimsOnlyInItsNetworks() {
         var limits = new WorkerLimits(NETWORK, Map.of(1, 0), Set.of(), false, null);
-        worker.limitTo(limits);
+        worker.limitTo(limits, Object::toString);
         worker.prepare(List.of(), 0);
         for (Allocation outside :
                 List.of(

@@ -114,7 +114,8 @@ public final class DockerEngine implements AutoCloseable, Feature {
         registry.addRoute(Routes.ENABLE_DOCKER, _ -> enable());
         registry.addRoute(Routes.DISABLE_DOCKER, _ -> disable());
         registry.addFindings(Check.CONTAINERS, this::markerProblems);
-        registry.addFinding(Check.CONTAINERS, stranded::problem);
+        registry.addFinding(
+                Check.CONTAINERS, () -> stranded.problem(gossip.view().own().isWorker()));
         registry.addFindings(Check.CONTAINERS, this::unknownNetworks);
         registry.addFindings(Check.CONTAINERS, this::problems);
         registry.addFindings(Check.CONTAINERS, this::ruleProblems);

@@ -168,7 +168,7 @@ final class DockerProblems {
 
     /// @param failure why the last attempt to connect one of them has failed; null if there was
     ///     none
-    static Diagnosis stranded(String containers, @Nullable String failure) {
+    static Diagnosis stranded(String containers, @Nullable String failure, boolean isWorker) {
         Diagnosis problem =
                 ProblemCode.CONTAINER_STRANDED.of(
                         "Docker containers have lost their Warren network: " + containers);
@@ -179,7 +179,10 @@ final class DockerProblems {
                                 "warren docker enable")
                 : problem.because(failure)
                         .fix(
-                                "create the missing network, or recreate or remove the container, and then run this",
+                                (isWorker
+                                                ? "if this worker may not use the network, evict it, run `warren leave --force`, and invite it again with `--network NAME`. Otherwise create the missing network on an admin, or"
+                                                : "create the missing network, or")
+                                        + " recreate or remove the container, and then run this",
                                 "warren docker enable");
     }
 }

@@ -200,9 +200,9 @@ final class StrandedContainers {
         return pending.stream().map(Reconnection::name).distinct().sorted().toList();
     }
 
-    @Nullable Diagnosis problem() {
+    @Nullable Diagnosis problem(boolean isWorker) {
         return pending.isEmpty()
                 ? null
-                : DockerProblems.stranded(NameList.of(names(), NAMES_SHOWN), failure);
+                : DockerProblems.stranded(NameList.of(names(), NAMES_SHOWN), failure, isWorker);
     }
 }

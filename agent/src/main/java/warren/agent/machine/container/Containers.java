@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -168,8 +169,8 @@ public final class Containers {
     }
 
     /// See [AddressPlan#limitTo].
-    public void limitTo(WorkerLimits limits) {
-        plan.limitTo(limits);
+    public void limitTo(WorkerLimits limits, Function<ContainerNetwork, String> titles) {
+        plan.limitTo(limits, titles);
     }
 
     /// See [AddressPlan#useClock].

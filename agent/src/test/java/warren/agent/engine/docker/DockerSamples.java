@@ -29,9 +29,11 @@ public final class DockerSamples {
                 new ArrayList<>(
                         List.of(
                                 DockerProblems.stopped(),
-                                DockerProblems.stranded("db, web", null),
+                                DockerProblems.stranded("db, web", null, false),
                                 DockerProblems.stranded(
-                                        "db", "db: this cluster has no network back"),
+                                        "proxy", "proxy: this node is a worker", true),
+                                DockerProblems.stranded(
+                                        "db", "db: this cluster has no network back", false),
                                 DockerProblems.unreachable(
                                         new IOException(
                                                 "cannot connect to Docker at /run/dokcer.sock")),
