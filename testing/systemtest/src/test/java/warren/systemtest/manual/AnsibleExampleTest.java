@@ -76,7 +76,10 @@ final class AnsibleExampleTest {
         Files.writeString(
                 directory.resolve("install.sh"),
                 "ln -s '" + Dist.launcher() + "' /usr/bin/warren\n");
-        Files.copy(EXAMPLE.resolve("inventory.yml"), directory.resolve("inventory.yml"));
+        Files.writeString(
+                directory.resolve("inventory.yml"),
+                Files.readString(EXAMPLE.resolve("inventory.yml"))
+                        .replace("# warren_dial: host-c.example.com", "warren_dial: 10.9.0.3"));
         Files.createDirectory(directory.resolve("host_vars"));
         for (String name : List.of("host-a", "host-b", "host-c")) {
             WarrenNode node = Dist.node(lan, name, 1 + nodes.size());
