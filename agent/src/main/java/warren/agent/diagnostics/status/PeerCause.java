@@ -65,7 +65,7 @@ record PeerCause(
 
     static final Remedy CHECK_MEMBERSHIP =
             Remedy.of(
-                    "if `warren peers` on an admin no longer lists this node, or the secret was rotated while this node was off, run `warren leave --force` here, and join with an invitation from `warren invite --worker --dial HOST`");
+                    "if `warren peers` on an admin no longer lists this node, or the secret was rotated while this node was off, run `warren leave --force` here, and join with an invitation from `warren invite --worker --dial HOST` that has the limits of this node's role");
 
     static final String MAY_BE_EXCLUDED =
             "a worker that cannot connect to an admin is not told of its eviction";

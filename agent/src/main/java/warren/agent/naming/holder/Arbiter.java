@@ -294,12 +294,12 @@ final class Arbiter {
         NameClaim place = known == null ? null : known.place();
         ServiceId scope = place == null ? candidate.service() : place.scope();
         boolean isSeparate = place != null && place.isSeparate();
-        if (all.rivals(standings.apply(NameClaim.key(slot.name())), scope, isSeparate).isEmpty()
+        if (all.rivals(standing(slot), scope, isSeparate).isEmpty()
                 && (isSeparate
                         || cluster.olderNodes(slot.name(), slot.network(), scope).isEmpty())) {
             boolean wasConfined =
                     isSeparate || (previous != null && previous.kind() == Kind.PROJECT);
-            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(believed(others), scope);
+            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(others, scope);
             long now = clock.instant().getEpochSecond();
             long priority = above(slot, cluster, cluster.hasMajority() ? now : -now);
             put(candidate.with(claim(slot, scope, kind, priority, isSeparate)));
@@ -346,13 +346,10 @@ final class Arbiter {
 
     /// The claims of all other sets to a slot's name, on this node and on others.
     Contest contest(Slot slot, ClusterClaims cluster) {
-        List<Contest.Entry> all = new ArrayList<>();
-        Contest.Standing standing = standings.apply(NameClaim.key(slot.name()));
-        if (standing != Contest.Standing.LOCAL) {
-            all.addAll(cluster.of(slot.name(), slot.network()));
-        }
+        List<Contest.Entry> all = new ArrayList<>(cluster.of(slot.name(), slot.network()));
+
         // A forgotten admin would take the name back on its return.
-        if (standing == Contest.Standing.WORKER) {
+        if (standing(slot) == Contest.Standing.WORKER) {
             cluster.ofForgotten(slot.name(), slot.network()).stream()
                     .filter(Contest.Entry::isAdmin)
                     .forEach(all::add);
@@ -364,6 +361,10 @@ final class Arbiter {
             }
         }
         return new Contest(all);
+    }
+
+    Contest.Standing standing(Slot slot) {
+        return standings.apply(NameClaim.key(slot.name()));
     }
 
     /// A worker's claims must not change what an admin's set has, or has had.

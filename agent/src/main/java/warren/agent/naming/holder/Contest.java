@@ -17,8 +17,8 @@ public record Contest(List<Entry> entries) {
     public enum Standing {
         WORKER,
         ADMIN,
-        /// A worker's own claim to a name that other nodes ignore. Its clients must keep their
-        /// data.
+        /// A worker's own claim to a name that other nodes ignore. It yields to an earlier holder,
+        /// but a later one cannot know of it, and so must not take its clients.
         LOCAL;
 
         /// The standing of this node's claims, by [NameClaim#key].

@@ -20,7 +20,8 @@ public final class HolderProblems {
     /// The set that holds a name.
     ///
     /// @param nodes more than one if several Compose projects have the name
-    public record Holder(List<String> nodes, boolean isRunning) {}
+    /// @param isFinal whether it is on an admin, and the withheld container is on a worker
+    public record Holder(List<String> nodes, boolean isRunning, boolean isFinal) {}
 
     /// @param holder null if no set holds the names
     public static Diagnosis withheld(
@@ -37,6 +38,18 @@ public final class HolderProblems {
                     .fix("if its data is current, promote it on " + node, promote(container));
         }
         String where = NameList.all(holder.nodes);
+        if (holder.isFinal) {
+            return problem.because(
+                            "a container on the admin %s holds the name, and a worker cannot take a name from an admin"
+                                    .formatted(where))
+                    .fix(
+                            "if %s was started by mistake or is an unrelated database, remove or rename it"
+                                    .formatted(container))
+                    .fix(
+                            "to move the name, make sure that the invitation of %s lists it. Remove the container on %s, or evict that node if it is gone, and run `%s` on %s"
+                                    .formatted(node, where, promote(container), node))
+                    .fix(replicas());
+        }
         if (!holder.isRunning) {
             return problem.because(
                             "a container on %s holds the name but is not running, and %s keeps other data"
@@ -101,6 +114,44 @@ public final class HolderProblems {
                         "version 0.3.0 cannot withhold a name, so clients on that version reach both containers")
                 .fix("stop that container, or upgrade " + nodes)
                 .fix(replicas());
+    }
+
+    /// For a name that a worker's container had before a container on another node, which could not
+    /// know that.
+    public static Diagnosis sharedUnlisted(
+            String container, Set<String> names, List<String> others) {
+        return ProblemCode.NAME_SHARED
+                .of(
+                        "%s shares %s with other data on %s"
+                                .formatted(container, text(names), NameList.of(others, SHOWN)))
+                .because(
+                        "this worker's invitation does not list the name, so this node's clients and those on other nodes reach different data")
+                .fix("remove the container that has the wrong data, or rename one of the two")
+                .fix(replicas());
+    }
+
+    public static Diagnosis unlisted(String name, String holder) {
+        return Diagnosis.of("a container on " + holder + " holds the name " + name)
+                .because(
+                        "this worker's invitation does not list that name, so the clients on other nodes would not follow")
+                .fix("if the two are unrelated databases, rename one")
+                .fix(
+                        "to move the name here, evict this worker, run `warren leave --force`, and invite it again with that name in `--names`");
+    }
+
+    public static Diagnosis heldByAdmin(String name, String admin, String adminId) {
+        return Diagnosis.of(
+                        "this node is a worker, and a container on the admin "
+                                + admin
+                                + " holds the name "
+                                + name)
+                .fix("if this container replaces that one, remove that container first")
+                .fix("if the two are unrelated databases, rename one")
+                .fix(
+                        "if "
+                                + admin
+                                + " is gone for good, evict it on an admin, so that it cannot return with old data",
+                        "warren evict " + adminId);
     }
 
     /// For a name that several Compose projects had at the upgrade.

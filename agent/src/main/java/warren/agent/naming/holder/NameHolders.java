@@ -217,7 +217,15 @@ public final class NameHolders {
     public List<Contest.Entry> rivals(OwnName name, ClusterClaims cluster) {
         NameClaim claim = name.claim();
         return arbiter.contest(name.slot(), cluster)
-                .rivals(claim == null ? name.service() : claim.scope());
+                .rivals(
+                        arbiter.standing(name.slot()),
+                        claim == null ? name.service() : claim.scope(),
+                        false);
+    }
+
+    /// Whether this node is a worker whose invitation does not list the name.
+    public boolean isUnlisted(OwnName name) {
+        return arbiter.standing(name.slot()) == Contest.Standing.LOCAL;
     }
 
     /// What [#promote] would do.

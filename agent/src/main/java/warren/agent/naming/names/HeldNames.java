@@ -14,10 +14,10 @@ import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.member.NameReplica;
 import warren.agent.naming.holder.Contest;
+import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.holder.NameHolders;
 import warren.agent.naming.holder.OwnName;
 import warren.agent.naming.holder.Succession;
-import warren.cluster.node.WorkerLimits;
 import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
@@ -113,45 +113,36 @@ final class HeldNames {
             throw report.nothingToPromote(wanted).refusal();
         }
         List<Succession> steps = holders.planPromotion(set, request, claims);
-        WorkerLimits limits = map.get().own().content().limits();
-        if (limits != null) { // other nodes ignore the names that are not listed
-            checkOnWorker(
-                    steps.stream().filter(it -> limits.allows(it.name().slot().name())).toList(),
-                    claims);
+        if (map.get().own().isWorker()) {
+            for (Succession step : steps) {
+                checkOnWorker(step, claims);
+            }
         }
         Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));
         holders.promote(steps, claims);
         return result;
     }
 
-    private void checkOnWorker(List<Succession> steps, KnownClaims claims) throws RefusedException {
-        for (Succession step : steps) {
-            if (step.isSeparate()) {
-                throw RefusedException.of(
-                        "a name that a worker holds has one holder in all projects",
-                        "give the service another name, or use `--all-clients`");
+    private void checkOnWorker(Succession step, KnownClaims claims) throws RefusedException {
+        boolean isUnlisted = holders.isUnlisted(step.name());
+        if (step.isSeparate() && !isUnlisted) {
+            throw RefusedException.of(
+                    "a name that a worker holds has one holder in all projects",
+                    "give the service another name, or use `--all-clients`");
+        }
+        // For a listed name, an admin's container in another project would win too.
+        List<Contest.Entry> rivals = new ArrayList<>(step.displaced());
+        if (!isUnlisted) {
+            rivals.addAll(holders.rivals(step.name(), claims));
+        }
+        String name = step.name().slot().name();
+        for (Contest.Entry rival : rivals) {
+            String node = map.get().name(rival.node());
+            if (isUnlisted && rival.standing() != Contest.Standing.LOCAL) {
+                throw HolderProblems.unlisted(name, node).refusal();
             }
-            OwnName.Slot slot = step.name().slot();
-            // An admin's container in another project is not displaced, but would win too.
-            List<Contest.Entry> rivals =
-                    new ArrayList<>(claims.table().contest(slot.name(), slot.network()).holders());
-            rivals.addAll(step.displaced());
-            for (Contest.Entry holder : rivals) {
-                if (holder.isAdmin()) {
-                    String admin = map.get().name(holder.node());
-                    throw Diagnosis.of(
-                                    "this node is a worker, and a container on the admin "
-                                            + admin
-                                            + " holds the name "
-                                            + slot.name())
-                            .fix("remove that container first")
-                            .fix(
-                                    "if "
-                                            + admin
-                                            + " is gone for good, evict it on an admin, so that it cannot return with old data",
-                                    "warren evict " + holder.node())
-                            .refusal();
-                }
+            if (rival.isAdmin()) {
+                throw HolderProblems.heldByAdmin(name, node, rival.node().toString()).refusal();
             }
         }
     }

@@ -32,6 +32,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
     List<Diagnosis> of(NameHolders holders, ClusterClaims claims) {
         Map<Withheld, Set<String>> withheld = new LinkedHashMap<>();
         Map<Shared, Set<String>> shared = new LinkedHashMap<>();
+        Map<Shared, Set<String>> unlisted = new LinkedHashMap<>();
         Map<String, Set<String>> undecided = new LinkedHashMap<>();
         for (OwnName own : holders.names()) {
             String name = own.slot().name();
@@ -48,25 +49,41 @@ record NameConflicts(NameTable table, NetworkMap map) {
                                             holders.rivals(own, claims),
                                             name,
                                             network,
-                                            own.service())),
+                                            own.service(),
+                                            map.own().isWorker())),
                             name);
                 }
                 continue;
             }
             for (PublishedContainer other : table.withheld(name, it -> it.number() == network)) {
-                if (!isLocal(other) && claim.competesWith(other.service())) {
+                boolean isOnWorker = map.isOtherWorker(map.owner(other.address()));
+                if (!isLocal(other) && (isOnWorker || claim.competesWith(other.service()))) {
                     add(
                             withheld,
                             new Withheld(
                                     title(other),
                                     nodeOf(other),
                                     new HolderProblems.Holder(
-                                            List.of(map.own().name()), holders.isRunning(own))),
+                                            List.of(map.own().name()),
+                                            holders.isRunning(own),
+                                            isOnWorker && !map.own().isWorker())),
                             name);
                 }
             }
             if (holders.isUndecidedBetweenProjects(own, claims)) {
                 add(undecided, own.container(), name);
+            }
+            if (holders.isUnlisted(own)) {
+                List<String> nodes =
+                        holders.rivals(own, claims).stream()
+                                .filter(it -> it.standing() != Contest.Standing.LOCAL)
+                                .map(it -> name(it.node()))
+                                .distinct()
+                                .sorted()
+                                .toList();
+                if (!nodes.isEmpty()) {
+                    add(unlisted, new Shared(own.container(), nodes, false), name);
+                }
             }
             List<String> older =
                     claims.olderNodes(name, network, claim.scope()).stream()
@@ -92,6 +109,9 @@ record NameConflicts(NameTable table, NetworkMap map) {
         }
         List<Diagnosis> all = new ArrayList<>();
         withheld.forEach((it, names) -> all.add(it.describe(names)));
+        unlisted.forEach(
+                (it, names) ->
+                        all.add(HolderProblems.sharedUnlisted(it.container, names, it.nodes)));
         undecided.forEach(
                 (it, names) ->
                         all.add(HolderProblems.sharedByProjects(it, map.own().name(), names)));
@@ -134,13 +154,23 @@ record NameConflicts(NameTable table, NetworkMap map) {
                 continue;
             }
             int network = map.cluster().network().around(each.address()).number();
+            boolean isOnWorker =
+                    isLocal(each)
+                            ? map.own().isWorker()
+                            : map.isOtherWorker(map.owner(each.address()));
+            Contest contest = table.contest(name, network);
+            List<Contest.Entry> rivals = contest.rivals(service);
+            // A worker's listed name competes with every project.
             List<Contest.Entry> holders =
-                    table.contest(name, network).rivals(service).stream()
-                            .filter(it -> !(isWaiting && it.node().equals(map.own().id())))
-                            .toList();
+                    (isOnWorker && rivals.isEmpty() ? contest.holders() : rivals)
+                            .stream()
+                                    .filter(it -> !(isWaiting && it.node().equals(map.own().id())))
+                                    .toList();
             all.add(
                     new Withheld(
-                            title(each), nodeOf(each), holder(holders, name, network, service)));
+                            title(each),
+                            nodeOf(each),
+                            holder(holders, name, network, service, isOnWorker)));
         }
         return all.stream().map(it -> it.describe(Set.of(name))).toList();
     }
@@ -183,7 +213,11 @@ record NameConflicts(NameTable table, NetworkMap map) {
     }
 
     private HolderProblems.@Nullable Holder holder(
-            List<Contest.Entry> holders, String name, int network, ServiceId service) {
+            List<Contest.Entry> holders,
+            String name,
+            int network,
+            ServiceId service,
+            boolean isForWorker) {
         List<NodeId> nodes =
                 Stream.concat(
                                 holders.stream().map(Contest.Entry::node),
@@ -195,7 +229,8 @@ record NameConflicts(NameTable table, NetworkMap map) {
         }
         return new HolderProblems.Holder(
                 nodes.stream().map(this::name).sorted().toList(),
-                nodes.stream().allMatch(it -> table.isPublishedBy(it, name)));
+                nodes.stream().allMatch(it -> table.isPublishedBy(it, name)),
+                isForWorker && holders.stream().anyMatch(Contest.Entry::isAdmin));
     }
 
     private static String title(PublishedContainer container) {

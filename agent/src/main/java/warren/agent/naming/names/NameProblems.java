@@ -60,7 +60,13 @@ public final class NameProblems {
     /// @param names not empty
     public static Diagnosis hidden(String worker, List<String> names) {
         return ProblemCode.NAME_HIDDEN
-                .of("other nodes ignore the name " + NameList.of(names, 3) + " on " + worker)
+                .of(
+                        (names.size() == 1
+                                        ? "other nodes ignore the name "
+                                        : "other nodes ignore the names ")
+                                + NameList.of(names, 3)
+                                + " on "
+                                + worker)
                 .because(
                         worker
                                 + " is a worker, and only the names in its invitation count for DNS and access rules")
