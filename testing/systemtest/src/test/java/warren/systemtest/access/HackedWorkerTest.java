@@ -129,7 +129,8 @@ final class HackedWorkerTest {
                         vps.machine()
                                 .sh("nsenter -t " + process + " -n nft list ruleset")
                                 .contains(resolve(office, "open")));
-        List.of(home, office, vps).forEach(WarrenNode::awaitHealthy);
+        List.of(home, office).forEach(WarrenNode::awaitHealthy);
+        vps.awaitProblem("other nodes ignore the shared labels of proxy");
         vps.assertWhyPasses("proxy reaches open", "proxy", "open");
         assertTrue(office.warren("peers").out().contains("vps (networks: warren; names: proxy)"));
         assertTrue(
