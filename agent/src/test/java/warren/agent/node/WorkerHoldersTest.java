@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.agent.node.Workers.assertRefused;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import warren.agent.base.problem.ProblemCode;
+import warren.agent.base.store.NodeFiles;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.naming.holder.NameClaim;
 import warren.control.AccessRequest;
@@ -216,6 +218,84 @@ final class WorkerHoldersTest extends AdminAndWorker {
         assertRefused(
                 "a container on the admin office holds the name",
                 () -> worker.promote("wiki-cache-1"));
+    }
+
+    @Test
+    void aStandbyOnAWorkerTakesThePlaceOfTheRemovedPrimary() throws IOException {
+        IpAddress client = admin.up("shop-web-1", false);
+        IpAddress local = worker.up("shop-proxy-1", false);
+        admin.up("shop-cache-1", true);
+        hosts.pass(3);
+        IpAddress standby = worker.runWithData("standby", "cache");
+        hosts.pass(5);
+        admin.docker.remove("shop-cache-1");
+        hosts.pass(5);
+        worker.promote("standby");
+        hosts.pass(3);
+
+        admin.up("shop-cache-1", true);
+        hosts.pass(5);
+
+        assertEquals(Set.of(standby), admin.resolve(client, "cache"));
+        assertEquals(Set.of(standby), worker.resolve(local, "cache"));
+        assertEquals(Set.of(standby), admin.resolve("cache"));
+    }
+
+    @Test
+    void aPromotionOnAWorkerSurvivesAPowerCutThatLeavesOldClaimsOnDisk() throws IOException {
+        admin.runWithData("cache");
+        hosts.pass(3);
+        worker.runWithData("standby", "cache");
+        hosts.pass(120);
+        byte[] stale = Files.readAllBytes(worker.agent.file(NodeFiles.NAMES));
+        admin.docker.remove("cache");
+        hosts.pass(2);
+        worker.promote("standby");
+
+        worker.powerOff();
+        Files.write(worker.agent.file(NodeFiles.NAMES), stale);
+        worker.boot(hosts.agents);
+        hosts.pass(40);
+
+        assertEquals(Set.of(worker.docker.address("standby")), admin.resolve("cache"));
+    }
+
+    @Test
+    void aServiceMovesToAWorkerOnceTheAdminsContainerIsRemoved() throws IOException {
+        admin.up("shop-cache-1", true);
+        hosts.pass(3);
+        IpAddress moved = worker.up("shop-cache-1", true);
+        hosts.pass(5);
+        assertRefused("remove that container first", () -> worker.promote("shop-cache-1"));
+
+        admin.docker.remove("shop-cache-1");
+        hosts.pass(3);
+        worker.promote("shop-cache-1");
+        hosts.pass(3);
+        admin.up("shop-cache-1", true);
+        hosts.pass(5);
+
+        assertEquals(Set.of(moved), admin.resolve("cache"));
+        assertEquals(List.of(), worker.problems(ProblemCode.NAME_SHARED));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWorkersClientKeepsItsDataWhenAnotherProjectStartsOnAnAdmin(boolean hasRunBefore)
+            throws IOException {
+        if (hasRunBefore) {
+            admin.up("shop-db-1", true);
+            hosts.pass(3);
+            admin.docker.remove("shop-db-1");
+            hosts.pass(3);
+        }
+        IpAddress client = run(worker, "client");
+        IpAddress blog = worker.up("blog-db-1", true);
+        hosts.pass(3);
+        admin.up("shop-db-1", true);
+        hosts.pass(5);
+
+        assertEquals(Set.of(blog), worker.resolve(client, "db"));
     }
 
     @Test

@@ -19,7 +19,9 @@ final class MemberProblems {
 
     private static final String REJOIN = "warren leave --force && warren join -";
     private static final Remedy REJOIN_HERE =
-            Remedy.of("to rejoin, reset this node and paste a new invitation", REJOIN);
+            Remedy.of(
+                    "to rejoin, reset this node and paste a new invitation for the same role",
+                    REJOIN);
     private static final String COMPARE =
             "compare `warren peers` on both nodes, and rejoin the side that was cut off from the rest of the cluster";
     private static final String UPGRADE_OTHERS =

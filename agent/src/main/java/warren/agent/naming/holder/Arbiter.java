@@ -73,6 +73,10 @@ final class Arbiter {
     /// When each name that is still within [#GRACE_NANOS] was withheld.
     private final Map<Slot, Long> withheldNanos = new HashMap<>();
 
+    /// The admins' claims that have last kept each of a worker's sets from a name. They have to
+    /// end before `warren promote`, which still needs to know whose place the set takes.
+    private final Map<Slot, List<Contest.Entry>> formerRivals = new HashMap<>();
+
     /// The slots of each name, for the claims of this node's own sets.
     private final Map<String, Set<Slot>> byName = new HashMap<>();
 
@@ -86,6 +90,7 @@ final class Arbiter {
 
     Arbiter(Arbiter original) {
         this(original.self, original.limits, original.clock, original.names());
+        formerRivals.putAll(original.formerRivals);
     }
 
     List<OwnName> names() {
@@ -107,15 +112,18 @@ final class Arbiter {
 
     /// @param running the names of the running containers
     /// @param isCurrent whether the other nodes' claims are known well enough to make a new claim
+    /// @param isConfirmed whether a peer has confirmed those claims since the agent started
     void update(
             Map<Slot, Candidate> running,
             EngineContents contents,
             ClusterClaims cluster,
             boolean isCurrent,
+            boolean isConfirmed,
             long nowNanos) {
         releaseLostNames(running, contents);
-        for (OwnName name : names()) {
-            defend(name, cluster);
+        // Any claim of an admin beats a worker's, even a stored one that has ended since.
+        if (limits == null || isConfirmed) {
+            names().forEach(it -> defend(it, cluster));
         }
         withheldNanos.entrySet().removeIf(it -> nowNanos - it.getValue() >= GRACE_NANOS);
         for (Candidate candidate : running.values()) {
@@ -144,6 +152,27 @@ final class Arbiter {
             }
         }
         removeUselessReleases(cluster);
+        if (limits != null) {
+            names().forEach(it -> noteRivals(it, cluster));
+        }
+    }
+
+    private void noteRivals(OwnName name, ClusterClaims cluster) {
+        if (!name.isWithheld()) {
+            formerRivals.remove(name.slot());
+            return;
+        }
+        List<Contest.Entry> admins =
+                contest(name.slot(), cluster).holders().stream()
+                        .filter(Contest.Entry::isAdmin)
+                        .toList();
+        if (!admins.isEmpty()) {
+            formerRivals.put(name.slot(), admins);
+        }
+    }
+
+    List<Contest.Entry> formerRivals(Slot slot) {
+        return formerRivals.getOrDefault(slot, List.of());
     }
 
     private void removeUselessReleases(ClusterClaims cluster) {
@@ -390,6 +419,7 @@ final class Arbiter {
     private void remove(Slot slot) {
         names.remove(slot);
         withheldNanos.remove(slot);
+        formerRivals.remove(slot);
         byName.computeIfPresent(
                 slot.name(), (_, slots) -> slots.remove(slot) && slots.isEmpty() ? null : slots);
     }

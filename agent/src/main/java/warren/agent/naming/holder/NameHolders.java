@@ -50,6 +50,7 @@ public final class NameHolders {
 
     private Arbiter arbiter;
     private boolean hasWaited;
+    private boolean isConfirmed;
     private volatile boolean mayPublish;
 
     /// The sets that need not wait, because the operator has chosen them.
@@ -102,7 +103,9 @@ public final class NameHolders {
             mayPublish = true;
             waitedSinceBoot.trySave(true);
         }
-        return endsWait || arbiter.isUndecided() || !isSaved;
+        boolean confirms = hasCaughtUp && !isConfirmed;
+        isConfirmed |= hasCaughtUp;
+        return endsWait || confirms || arbiter.isUndecided() || !isSaved;
     }
 
     /// Whether the node has just booted, and so publishes no held name yet. Thread-safe.
@@ -126,7 +129,7 @@ public final class NameHolders {
             }
         }
         List<OwnName> before = arbiter.names();
-        arbiter.update(running, contents, cluster, hasWaited, host.nanoTime());
+        arbiter.update(running, contents, cluster, hasWaited, isConfirmed, host.nanoTime());
         for (OwnName old : before) {
             OwnName now = arbiter.get(old.slot());
             if (old.isHeld() && now != null && now.isWithheld()) {
@@ -223,6 +226,14 @@ public final class NameHolders {
                         false);
     }
 
+    /// Whether a worker's invitation lists none of the names of this name's set.
+    public boolean isSetUnlisted(OwnName name) {
+        return names().stream()
+                        .filter(it -> it.slot().set().equals(name.slot().set()))
+                        .allMatch(this::isUnlisted)
+                && isUnlisted(name);
+    }
+
     /// Whether this node is a worker whose invitation does not list the name.
     public boolean isUnlisted(OwnName name) {
         return arbiter.standing(name.slot()) == Contest.Standing.LOCAL;
@@ -243,7 +254,13 @@ public final class NameHolders {
         List<Succession> steps = new ArrayList<>();
         for (OwnName name : set) {
             OwnName.Slot slot = name.slot();
-            steps.add(Succession.of(name, arbiter.contest(slot, cluster), cluster, request));
+            steps.add(
+                    Succession.of(
+                            name,
+                            arbiter.contest(slot, cluster),
+                            arbiter.formerRivals(slot),
+                            cluster,
+                            request));
         }
         List<String> projects =
                 steps.stream().map(it -> it.scope().project()).filter(it -> !it.isEmpty()).toList();

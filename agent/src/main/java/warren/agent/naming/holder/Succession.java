@@ -26,15 +26,20 @@ public record Succession(
         List<Contest.Entry> displaced) {
 
     /// @param others the claims of the other sets on listed nodes
+    /// @param former see [Arbiter#formerRivals]
     /// @throws RefusedException if the request does not say whose clients the set should take
     static Succession of(
-            OwnName name, Contest others, ClusterClaims cluster, PromoteRequest request)
+            OwnName name,
+            Contest others,
+            List<Contest.Entry> former,
+            ClusterClaims cluster,
+            PromoteRequest request)
             throws RefusedException {
         NameClaim held = name.isHeld() ? name.claim() : null;
         NameClaim known = name.isHeld() ? held : name.place();
         ServiceId scope =
                 known == null || request.project() != null
-                        ? scope(name, others, cluster, request)
+                        ? scope(name, others, former, cluster, request)
                         : known.scope();
         // A worker's claim has lost to a set that holds the name.
         List<Contest.Entry> rivals =
@@ -118,7 +123,11 @@ public record Succession(
     }
 
     private static ServiceId scope(
-            OwnName name, Contest others, ClusterClaims cluster, PromoteRequest request)
+            OwnName name,
+            Contest others,
+            List<Contest.Entry> former,
+            ClusterClaims cluster,
+            PromoteRequest request)
             throws RefusedException {
         ServiceId own = name.service();
         OwnName.Slot slot = name.slot();
@@ -134,7 +143,8 @@ public record Succession(
         String wanted =
                 project == null ? own.project() : ServiceId.hash(NamedAddress.ofTitle(project));
         List<NameClaim> services =
-                Stream.concat(others.holders().stream(), forgotten.stream())
+                Stream.of(others.holders(), forgotten, former)
+                        .flatMap(List::stream)
                         .filter(it -> mayAdopt(it, wanted))
                         .map(Contest.Entry::claim)
                         .filter(it -> !(skipsSeparate && it.isSeparate()))

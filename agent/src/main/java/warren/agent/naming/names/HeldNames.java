@@ -125,6 +125,9 @@ final class HeldNames {
 
     private void checkOnWorker(Succession step, KnownClaims claims) throws RefusedException {
         boolean isUnlisted = holders.isUnlisted(step.name());
+        if (isUnlisted && !holders.isSetUnlisted(step.name())) {
+            return; // such as the container's own name beside its listed service
+        }
         if (step.isSeparate() && !isUnlisted) {
             throw RefusedException.of(
                     "a name that a worker holds has one holder in all projects",

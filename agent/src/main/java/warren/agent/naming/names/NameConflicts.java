@@ -73,7 +73,10 @@ record NameConflicts(NameTable table, NetworkMap map) {
             if (holders.isUndecidedBetweenProjects(own, claims)) {
                 add(undecided, own.container(), name);
             }
-            if (holders.isUnlisted(own)) {
+            // Clients use the listed service, and not the container's own name.
+            if (name.equalsIgnoreCase(own.container())
+                    ? holders.isSetUnlisted(own)
+                    : holders.isUnlisted(own)) {
                 List<String> nodes =
                         holders.rivals(own, claims).stream()
                                 .filter(it -> it.standing() != Contest.Standing.LOCAL)

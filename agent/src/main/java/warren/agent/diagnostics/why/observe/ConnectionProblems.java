@@ -290,7 +290,9 @@ public final class ConnectionProblems {
         return ProblemCode.EVICTED
                 .of(node + " was evicted from the cluster")
                 .fix(
-                        "to let it rejoin, run this on " + node + ", and paste a new invitation",
+                        "to let it rejoin, run this on "
+                                + node
+                                + ", and paste a new invitation for the same role",
                         "warren leave --force && warren join -");
     }
 }

@@ -200,7 +200,7 @@ public record NetworkAdvice(
         if (!limited.isEmpty()) {
             return Remedy.of(
                     advice
-                            + "run this on an admin. A worker may use only the networks of its invitation, so then evict %s, run `warren leave --force` there, invite it again with `--network %s` added, and repeat `warren why`"
+                            + "run this on an admin. A worker may use only the networks of its invitation, so then evict %s, run `warren leave --force` there, create a new invitation with `--network %s` added, and repeat `warren why`"
                                     .formatted(String.join(" and ", limited), network),
                     create);
         }
