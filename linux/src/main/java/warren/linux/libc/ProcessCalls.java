@@ -11,6 +11,9 @@ public final class ProcessCalls {
 
     private static final int RLIMIT_MEMLOCK = 8;
 
+// <linux/membarrier.h>
+private static final int MEMBARRIER_CMD_GLOBAL = 1;
+
     private static final SystemCall setns = SystemCall.of("setns");
     private static final SystemCall unshare = SystemCall.of("unshare");
     private static final SystemCall setsid = SystemCall.of("setsid");
@@ -43,7 +46,10 @@ public final class ProcessCalls {
         return RawSyscall.BPF.call(command, Native.address(attributes), attributes.byteSize(), 0);
     }
 
-    /// `setrlimit(2)`: sets both limits of locked memory to `RLIM_INFINITY`.
+    /// `membarrier(2)` for all processes, which the kernel implements as an RCU grace period.
+public static int membarrier() { return RawSyscall.MEMBARRIER.call(MEMBARRIER_CMD_GLOBAL, 0, 0, 0); }
+
+/// `setrlimit(2)`: sets both limits of locked memory to `RLIM_INFINITY`.
     public static int unlimitLockedMemory() {
         return PrivilegeCalls.setrlimit(RLIMIT_MEMLOCK, -1);
     }

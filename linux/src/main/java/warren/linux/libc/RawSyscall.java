@@ -10,7 +10,9 @@ enum RawSyscall {
     /// Never exported.
     BPF(321, 280),
     /// Never exported.
-    SECCOMP(317, 277);
+    SECCOMP(317, 277),
+/// Never exported.
+MEMBARRIER(324, 283);
 
     private static final SystemCall syscall = SystemCall.of("syscall");
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netfilter;
 
+import warren.linux.libc.ProcessCalls;
+import warren.linux.libc.Outcome;
+import warren.linux.errno.ErrnoException;
 import static warren.linux.netfilter.NftConstants.NFNL_MSG_BATCH_BEGIN;
 import static warren.linux.netfilter.NftConstants.NFNL_MSG_BATCH_END;
 import static warren.linux.netfilter.NftConstants.NFNL_SUBSYS_NFTABLES;
@@ -173,7 +176,15 @@ public final class Nftables implements AutoCloseable {
         return !dump(NFT_MSG_GETRULE, inChain(table, chain)).isEmpty();
     }
 
-    /// Replaces the rules of a `nat` chain of an `inet` table, in one transaction.
+    /// Waits until the packets that the kernel is handling have left netfilter, so that all later
+/// packets see the current rules at every hook. Takes a few milliseconds.
+///
+/// @throws ErrnoException on a kernel that was booted with `nohz_full`
+public static void awaitPacketsInFlight() throws ErrnoException {
+Outcome.check(ProcessCalls.membarrier(), "membarrier");
+}
+
+/// Replaces the rules of a `nat` chain of an `inet` table, in one transaction.
     public void replaceRules(String table, String chain, List<RandomDnat> translations)
             throws IOException {
         String operation = "replace the rules of " + chain;

@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/if_tun.h>
+#include <linux/membarrier.h>
 #include <linux/prctl.h>
 #include <linux/seccomp.h>
 #include <linux/sockios.h>
@@ -39,7 +40,7 @@ int main(void) {
     C(O_PATH); C(TUNSETOWNER); C(TUNSETPERSIST);
     C(PR_SET_DUMPABLE); C(PR_SET_NO_NEW_PRIVS); C(RLIMIT_FSIZE); C(RLIMIT_NPROC); C(SECCOMP_SET_MODE_FILTER);
     C(SECCOMP_RET_ALLOW); C(SECCOMP_RET_ERRNO); C(SECCOMP_FILTER_FLAG_TSYNC); C(SECCOMP_FILTER_FLAG_SPEC_ALLOW);
-    C(F_GETLK); C(F_WRLCK);
+    C(F_GETLK); C(F_WRLCK); C(MEMBARRIER_CMD_GLOBAL);
     C(EFD_NONBLOCK); C(EFD_CLOEXEC); C(S_IFCHR); C(AT_FDCWD); C(RTLD_NOW);
     C(CLONE_NEWNS); C(CLONE_NEWNET);
     C(MS_NOSUID); C(MS_NODEV); C(MS_NOEXEC); C(MS_BIND); C(MS_REC);

@@ -9,5 +9,6 @@ int main(void) {
     printf("MKNODAT %d\n", SYS_mknodat);
     printf("BPF %d\n", SYS_bpf);
     printf("SECCOMP %d\n", SYS_seccomp);
+    printf("MEMBARRIER %d\n", SYS_membarrier);
     return 0;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import java.util.List;
 import warren.agent.machine.firewall.NftScript.Hook;
 
 /// Gets packets past the tc filters of `fail_closed.c`, which stop all other packets on Warren's
@@ -31,4 +32,17 @@ final class FailClosedRules {
         script.add(Hook.POSTROUTING, "oifname \"lo\" accept");
         script.add(Hook.POSTROUTING, "oifname @wr_inside " + SET_MARK + " accept");
     }
+
+/// The kernel deletes a table's chains one by one, in the order of their creation. The chains
+/// that let packets past the filters must go before the chains that check those packets. Call
+/// this method after adding all rules.
+static void orderChains(NftScript script) {
+List.of(Hook.PREROUTING, Hook.MARKING, Hook.POSTROUTING).forEach(script::moveFirst);
+}
+
+/// The table with all its checks, but without the marks of this class and of [MarkRules].
+static TableContent withoutMarks(TableContent content) {
+return content.withRules(Hook.MARKING.chain(), _ -> "continue")
+.withRules(Hook.POSTROUTING.chain(), rule -> rule.replace(SET_MARK, ""));
+}
 }

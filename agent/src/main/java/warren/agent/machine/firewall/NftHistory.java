@@ -64,10 +64,10 @@ final class NftHistory implements AutoCloseable {
         }
     }
 
-    /// Reads other programs' tables, and then replaces Warren's table in one transaction.
-    interface Replacement {
-        void run() throws IOException;
-    }
+    /// Reads other programs' tables, and then replaces Warren's table.
+interface Replacement {
+/// Returns the number of transactions.
+int run() throws IOException; }
 
     /// Runs a replacement. What other programs change meanwhile, as Docker does while it starts
     /// containers, counts as foreign changes to a known table. A failure changes nothing here.
@@ -75,12 +75,10 @@ final class NftHistory implements AutoCloseable {
         NftMonitor during = NftMonitor.open();
         try {
             int before = nftables().generation();
-            replacement.run();
-            startAt(before + 1);
+            int own = replacement.run(); startAt(before + own);
             if (!knowsTable()) { // only now, because a large table's events overflow the monitor
                 monitor = during;
-                generation = before;
-                updated();
+                generation = before; read(own);
             }
         } finally {
             if (monitor != during) {

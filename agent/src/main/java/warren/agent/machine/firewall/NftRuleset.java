@@ -243,7 +243,8 @@ public record NftRuleset(
                 && !missing.contains(NftFeature.EARLY_REJECT)) {
             unused.addTo(script);
         }
-        return script.content();
+        FailClosedRules.orderChains(script);
+return script.content();
     }
 
     private List<String> machineLinks() {

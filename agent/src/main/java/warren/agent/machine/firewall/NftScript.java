@@ -60,9 +60,9 @@ final class NftScript {
 
         private final String type;
 
-        Hook(String type) {
-            this.type = type;
-        }
+        Hook(String type) { this.type = type; }
+
+String chain() { return "wr_" + name().toLowerCase(Locale.ROOT); }
     }
 
     /// Deletes the table if it exists. `delete` alone fails if it does not.
@@ -191,7 +191,7 @@ final class NftScript {
     void add(Hook wanted, String rules) {
         boolean merged = !host.input() && (wanted == Hook.EARLY_INPUT || wanted == Hook.LATE_INPUT);
         Hook hook = merged ? Hook.INPUT : wanted;
-        add("wr_" + hook.name().toLowerCase(Locale.ROOT), hook.type, rules);
+        add(hook.chain(), hook.type, rules);
     }
 
     /// Appends rules, one per line, to a regular chain.
@@ -220,7 +220,13 @@ final class NftScript {
         return Objects.requireNonNull(variables.get(variable), variable);
     }
 
-    /// Add nothing afterwards.
+    /// Moves a base chain, if it has rules, to the start of the table.
+void moveFirst(Hook hook) {
+TableContent.Chain chain = chains.get(hook.chain());
+if (chain != null) { chains.putFirst(hook.chain(), chain); }
+}
+
+/// Add nothing afterwards.
     TableContent content() {
         return new TableContent(counters, sets, chains);
     }

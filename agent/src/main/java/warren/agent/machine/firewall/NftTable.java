@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import warren.agent.machine.firewall.NftScript.Hook;
+import java.util.Objects;
+import warren.linux.errno.ErrnoException;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -128,21 +131,41 @@ final class NftTable implements AutoCloseable {
             missing = NftFeature.findMissing(nft);
         }
         history.replaceTable(() -> replace(wanted));
-        countingSince = history.generation();
-        save();
-    }
+countingSince = history.generation();
+save();
+}
 
-    private void replace(NftRuleset wanted) throws IOException {
+/// Returns the number of transactions.
+private int replace(NftRuleset wanted) throws IOException {
         List<String> links =
                 wanted.access().targets().stream().map(AccessFilters.Target::id).toList();
         host = HostFilters.find(nftables());
         hasFlowtable = nftables().hasFlowtable();
         missesLegacyFilters = false;
         TableContent content = wanted.content(missing, host, refused(links));
-        nft.load(content.replacement());
-        current = new Loaded(wanted, content);
-        saved = null;
-    }
+        
+boolean isFiltering = nftables().hasRules(NftRuleset.TABLE, Hook.POSTROUTING.chain());
+if (isFiltering) { // the old chains keep their rules until the new chains have theirs
+nft.load(content.replacement());
+} else {
+loadChecksFirst(content);
+}
+current = new Loaded(wanted, content); saved = null;
+return isFiltering ? 1 : 2;
+}
+
+/// Loads the table in two transactions. With a single one, a packet could pass the hooks of the
+/// checks just before that transaction, and get its mark just after it.
+private void loadChecksFirst(TableContent content) throws IOException {
+TableContent checks = FailClosedRules.withoutMarks(content);
+nft.load(checks.replacement());
+try {
+Nftables.awaitPacketsInFlight();
+} catch (ErrnoException e) { // starting nft again takes far longer than a packet normally does
+LOG.log(Level.DEBUG, "cannot wait for packets reason={0}", e.getMessage());
+}
+nft.load(Objects.requireNonNull(content.changesFrom(checks)));
+}
 
     /// Returns false if the whole table has to be loaded.
     private boolean update(NftRuleset wanted) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
+import java.util.function.UnaryOperator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -87,7 +88,14 @@ record TableContent(
         }
     }
 
-    /// The script that replaces the whole table, in one transaction.
+    /// This table with each rule of one chain rewritten, if it has that chain.
+TableContent withRules(String chain, UnaryOperator<String> rewrite) {
+SequencedMap<String, Chain> changed = new LinkedHashMap<>(chains);
+changed.computeIfPresent(chain, (_, it) -> new Chain(it.hook, it.rules.stream().map(rewrite).toList()));
+return new TableContent(counters, sets, changed);
+}
+
+/// The script that replaces the whole table, in one transaction.
     String replacement() {
         return NftScript.DELETE + text();
     }

@@ -210,37 +210,16 @@ class ShortcutRulesTest {
         }
     }
 
-    /// TCP or UDP, which may start like a probe. The table does not check transport checksums.
+    /// TCP or UDP, which may start like a probe.
     private static byte[] packet(Random random) {
-        boolean ipv4 = random.nextInt(4) != 0;
-        byte protocol = (byte) (random.nextInt(4) == 0 ? 6 : 17);
-        short length = 20;
-        ByteBuffer packet = ByteBuffer.allocate((ipv4 ? 20 : 40) + length);
-        if (ipv4) {
-            packet.putInt(0x4500_0000 + packet.capacity()).putInt(0);
-            packet.put((byte) 64).put(protocol).putShort((short) 0);
-        } else {
-            packet.putInt(0x6000_0000).putShort(length).put(protocol).put((byte) 64);
-        }
-        for (int i = 0; i < 2; i++) {
-            packet.put(IpAddress.parse(any(random, ipv4 ? IPV4 : IPV6)).toBytes());
-        }
-        if (ipv4) {
-            packet.putShort(10, headerChecksum(packet));
-        }
-        packet.putShort((short) 700).putShort(any(random, PORTS).shortValue());
-        packet.putShort(length).putShort((short) 0);
-        packet.putInt(random.nextInt(3) == 0 ? Probe.MAGIC : 0x0400_0000);
-        packet.putInt(random.nextInt(3) == 0 ? Probe.MAGIC : 1);
-        return packet.array();
-    }
-
-    private static short headerChecksum(ByteBuffer packet) {
-        int sum = 0;
-        for (int i = 0; i < 20; i += Short.BYTES) {
-            sum += Short.toUnsignedInt(packet.getShort(i));
-        }
-        return (short) ~(sum % 0xffff);
+        List<String> addresses = random.nextInt(4) != 0 ? IPV4 : IPV6;
+        return Packets.of(
+                random.nextInt(4) == 0 ? Packets.TCP : Packets.UDP,
+                any(random, addresses),
+                any(random, addresses),
+                any(random, PORTS),
+                random.nextInt(3) == 0 ? Probe.MAGIC : 0x0400_0000,
+                random.nextInt(3) == 0 ? Probe.MAGIC : 1);
     }
 
     private static <T> T any(Random random, List<T> all) {
