@@ -3,14 +3,11 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import warren.agent.base.config.AgentConfig;
 import warren.control.DockerNetwork;
-import warren.control.NodeStatus;
 import warren.control.Outcome;
 import warren.control.Routes;
-import warren.control.Status;
-import warren.control.WorkerRights;
 
 /// `warren docker enable` and `warren docker disable`.
 final class DockerCommand {
@@ -38,7 +35,7 @@ final class DockerCommand {
         Outcome<DockerNetwork> outcome =
                 console.agent().call(enable ? Routes.ENABLE_DOCKER : Routes.DISABLE_DOCKER);
         DockerNetwork network = outcome.get();
-        Optional<Status> status = enable ? console.ask(Routes.STATUS) : Optional.empty();
+
         if (!System.getenv().getOrDefault("DOCKER_HOST", "").isEmpty()) {
             console.err()
                     .println(
@@ -51,23 +48,14 @@ final class DockerCommand {
             KeyValueTable facts = new KeyValueTable();
             facts.add("network", network.name());
             facts.add("subnet", network.subnet());
-            facts.add("try", "docker run --network " + usableNetwork(network, status) + " IMAGE");
+            facts.add(
+                    "try",
+                    "docker run --network "
+                            + Objects.requireNonNullElse(network.alternative(), network.name())
+                            + " IMAGE");
             facts.print(console.out());
         }
-        status.stream()
-                .flatMap(it -> it.diagnoses().stream())
-                .filter(it -> it.code().equals("container-stranded"))
-                .forEach(console.errors()::print);
+        network.problems().forEach(console.errors()::print);
         return Exit.DONE;
-    }
-
-    /// A worker may lack the right to use the default network.
-    private static String usableNetwork(DockerNetwork common, Optional<Status> status) {
-        List<String> listed =
-                status.map(Status::node)
-                        .map(NodeStatus::worker)
-                        .map(WorkerRights::networks)
-                        .orElse(List.of(common.name()));
-        return listed.contains(common.name()) ? common.name() : listed.getFirst();
     }
 }

@@ -11,6 +11,7 @@ import warren.control.Membership;
 import warren.control.Outcome;
 import warren.control.Routes;
 import warren.control.Status;
+import warren.control.WorkerRights;
 
 /// `warren join -`: joins the cluster that a token names. The token is a secret, so it is read from
 /// stdin or a file: every user of the machine can read arguments.
@@ -97,7 +98,8 @@ final class JoinCommand {
                 console.errors()
                         .paragraph(
                                 "note: ",
-                                "a worker keeps its limits, whatever this invitation grants; to change them, evict this node, run `warren leave --force` here, and join again");
+                                "a worker keeps its limits, whatever this invitation grants; to change them, "
+                                        + WorkerRights.howToChange("this node", "other limits"));
             }
             if (forgetAfter != null) {
                 console.out()

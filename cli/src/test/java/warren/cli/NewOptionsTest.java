@@ -27,7 +27,7 @@ final class NewOptionsTest extends FakeAgentFixture {
         agent.answer(
                 "/v1/docker/enable",
                 200,
-                Outcome.changed(new DockerNetwork("warren", "s")).jsonText());
+                Outcome.changed(new DockerNetwork("warren", "s", null, List.of())).jsonText());
 
         String fields = member.jsonText().replace("}", "");
         assertEquals(fields + ",\"changed\":true}\n", run(Exit.DONE, "init --json"));

@@ -38,4 +38,13 @@ public record WorkerRights(
         }
         return String.join("; ", parts);
     }
+
+    /// The steps that give a worker other rights, for the middle of a sentence.
+    ///
+    /// @param worker its name, or a phrase such as "this worker"
+    /// @param options what the new invitation needs, such as "`--share`"
+    public static String howToChange(String worker, String options) {
+        return "evict %s, run `warren leave --force` on it, and invite it again with %s"
+                .formatted(worker, options);
+    }
 }

@@ -161,7 +161,8 @@ final class EvictionEndsDamageTest {
         MemoryContainer db = MemoryContainer.start(bad, "db", null, "web");
         MemoryContainer web = MemoryContainer.start(a, "web", null, "db");
         agents.pass(Duration.ofSeconds(10));
-        AgentSocket socket = takeOverSocket();
+        AgentSocket socket = MaliciousMember.takeOverSocket(bad);
+        agents.pass(Duration.ZERO);
         exchangeGrants(socket, web);
         exchangeDiagnostics(socket, db);
         exchangeDescriptions(socket);
@@ -256,16 +257,6 @@ final class EvictionEndsDamageTest {
 
     private Agents.Agent honestAgent() {
         return values.pick(agents.all().stream().filter(it -> it != bad).toList());
-    }
-
-    /// Replaces the socket on which the malicious member's agent would answer requests.
-    private AgentSocket takeOverSocket() throws IOException {
-        bad.components().core.socket().close();
-        var map = bad.components().core.map();
-        var socket = new AgentSocket(bad.host(), bad.nodeAddress(), it -> map.get().memberAt(it));
-        socket.start();
-        agents.pass(Duration.ZERO);
-        return socket;
     }
 
     private void assertEvictionEndsDamage() throws IOException {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import warren.agent.base.store.SavedNode;
 import warren.agent.machine.host.JoinConnection;
 import warren.agent.machine.host.JoinHandler;
+import warren.agent.membership.join.Dialers;
 import warren.agent.membership.join.JoinAddress;
 import warren.agent.membership.join.JoinDialer;
 import warren.agent.membership.join.Rejoiner;
@@ -77,15 +78,7 @@ final class ExtremeJoins {
         SavedNode target = victim.saved();
         Identity joiner = Identity.generate(values.random());
         NodeRecord record = gossip.record(target.own(), joiner);
-        new JoinDialer(
-                        bad.host(),
-                        cluster,
-                        target.secrets().getFirst(),
-                        joiner,
-                        _ -> null,
-                        null,
-                        _ -> true,
-                        null)
+        Dialers.of(bad.host(), cluster, target.secrets().getFirst(), joiner)
                 .join(JoinAddress.tcp(Rejoiner.addresses(target.own())), _ -> record);
         kinds.handled(JoinMessage.Present.class);
     }

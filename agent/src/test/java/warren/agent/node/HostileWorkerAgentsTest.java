@@ -28,8 +28,8 @@ import warren.agent.base.store.StateDirectory;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.JoinConnection;
 import warren.agent.membership.invitation.Redeemer;
+import warren.agent.membership.join.Dialers;
 import warren.agent.membership.join.JoinAddress;
-import warren.agent.membership.join.JoinDialer;
 import warren.agent.membership.join.Rejoiner;
 import warren.agent.membership.join.SecretFile;
 import warren.agent.membership.member.GossipLoop;
@@ -88,7 +88,8 @@ final class HostileWorkerAgentsTest {
             long seed, @TempDir(factory = Agents.InMemory.class) Path directory)
             throws IOException {
         start(seed, directory);
-        AgentSocket socket = takeOverSocket();
+        AgentSocket socket = MaliciousMember.takeOverSocket(bad);
+        agents.pass(Duration.ZERO);
         var grants =
                 new ExtremeGrants(
                         socket,
@@ -159,15 +160,6 @@ final class HostileWorkerAgentsTest {
                         .collect(Collectors.toSet());
     }
 
-    private AgentSocket takeOverSocket() throws IOException {
-        bad.components().core.socket().close();
-        var map = bad.components().core.map();
-        var socket = new AgentSocket(bad.host(), bad.nodeAddress(), it -> map.get().memberAt(it));
-        socket.start();
-        agents.pass(Duration.ZERO);
-        return socket;
-    }
-
     private void disturb() throws IOException {
         Agent admin = values.pick(admins);
         switch (random.nextInt(8)) {
@@ -220,16 +212,7 @@ final class HostileWorkerAgentsTest {
                                     : content.withLimits(own.own().content().limits()),
                             invented,
                             own.cluster().id());
-            var dialer =
-                    new JoinDialer(
-                            bad.host(),
-                            own.cluster().id(),
-                            secret,
-                            invented,
-                            _ -> null,
-                            null,
-                            _ -> true,
-                            null);
+            var dialer = Dialers.of(bad.host(), own.cluster().id(), secret, invented);
             assertThrows(IOException.class, () -> dialer.join(at, _ -> record));
         }
         assertThrows(

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import warren.agent.base.store.SavedNode;
+import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.JoinHandler;
 import warren.cluster.gossip.ExtremeGossip;
 import warren.cluster.join.JoinAction;
@@ -33,6 +34,16 @@ final class MaliciousMember {
         this.gossip =
                 new ExtremeGossip(
                         node.cluster().id(), node.identity(), node.secrets(), node.own(), random);
+    }
+
+    /// Replaces the socket on which an agent exchanges datagrams with other agents.
+    static AgentSocket takeOverSocket(Agents.Agent agent) throws IOException {
+        agent.components().core.socket().close();
+        var map = agent.components().core.map();
+        var socket =
+                new AgentSocket(agent.host(), agent.nodeAddress(), it -> map.get().memberAt(it));
+        socket.start();
+        return socket;
     }
 
     NodeRequest request() {

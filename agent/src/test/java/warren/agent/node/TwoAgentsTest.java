@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.Eventually;
 import warren.agent.machine.host.LinuxHost;
 import warren.agent.machine.tunnel.FakeTunnel;
+import warren.agent.membership.join.Dialers;
 import warren.agent.membership.join.JoinAddress;
 import warren.agent.membership.join.JoinDialer;
 import warren.cluster.join.JoinToken;
@@ -217,15 +218,8 @@ class TwoAgentsTest {
                         List.of(token.secret().tag()));
         NodeRecord record = NodeRecord.sign(content, impostor, token.cluster());
         JoinDialer dialer =
-                new JoinDialer(
-                        new LinuxHost(new FakeTunnel()),
-                        token.cluster(),
-                        token.secret(),
-                        impostor,
-                        _ -> null,
-                        null,
-                        _ -> true,
-                        null);
+                Dialers.of(
+                        new LinuxHost(new FakeTunnel()), token.cluster(), token.secret(), impostor);
         try (NetworkNamespace outside = NetworkNamespace.open(outsider.machine().network())) {
             JoinDialer.Welcome _ =
                     outside.run(() -> dialer.join(JoinAddress.tcp(token.seeds()), _ -> record));

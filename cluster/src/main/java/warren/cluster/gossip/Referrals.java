@@ -39,7 +39,8 @@ final class Referrals {
 
     /// The part of an update to apply; null if there is none.
     @Nullable GossipUpdate filter(MemberEntry from, GossipUpdate update, long nowNanos) {
-        WorkerPolicy.Decision decision = decide(from, update);
+        WorkerPolicy.Decision decision =
+                from.record.isWorker() ? decide(from, update) : WorkerPolicy.Decision.ACCEPT;
         if (decision == WorkerPolicy.Decision.ACCEPT) {
             return update;
         }

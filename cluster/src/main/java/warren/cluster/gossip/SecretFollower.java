@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -47,10 +48,8 @@ final class SecretFollower {
 
     /// Whether a node is an admin that may answer this worker's join exchange.
     boolean isKnownAdmin(IdentityKey key) {
-        MemberEntry entry = roster.get(key.id());
-        return entry != null
-                && entry.record.identity().equals(key)
-                && WorkerPolicy.speaksForSecrets(entry.record);
+        return WorkerPolicy.isAdmin(
+                key, Stream.ofNullable(roster.get(key.id())).map(it -> it.record));
     }
 
     /// Whether it is useless to ask an admin for a secret that this node has declined before.

@@ -2,7 +2,9 @@
 package warren.cluster.policy;
 
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
@@ -151,5 +153,10 @@ public final class WorkerPolicy {
     /// answer in the join exchange.
     public static boolean speaksForSecrets(NodeRecord member) {
         return !member.isWorker();
+    }
+
+    /// Whether the holder of a key is one of these members, and [#speaksForSecrets].
+    public static boolean isAdmin(IdentityKey key, Stream<NodeRecord> members) {
+        return members.anyMatch(it -> it.identity().equals(key) && speaksForSecrets(it));
     }
 }

@@ -714,8 +714,6 @@ public final class MemoryNode {
     }
 
     private boolean isAdmin(IdentityKey node) {
-        return gossip().known().stream()
-                .map(KnownNode::record)
-                .anyMatch(it -> it.identity().equals(node) && WorkerPolicy.speaksForSecrets(it));
+        return WorkerPolicy.isAdmin(node, gossip().known().stream().map(KnownNode::record));
     }
 }

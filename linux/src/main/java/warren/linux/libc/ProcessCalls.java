@@ -11,8 +11,8 @@ public final class ProcessCalls {
 
     private static final int RLIMIT_MEMLOCK = 8;
 
-// <linux/membarrier.h>
-private static final int MEMBARRIER_CMD_GLOBAL = 1;
+    // <linux/membarrier.h>
+    private static final int MEMBARRIER_CMD_GLOBAL = 1;
 
     private static final SystemCall setns = SystemCall.of("setns");
     private static final SystemCall unshare = SystemCall.of("unshare");
@@ -47,9 +47,11 @@ private static final int MEMBARRIER_CMD_GLOBAL = 1;
     }
 
     /// `membarrier(2)` for all processes, which the kernel implements as an RCU grace period.
-public static int membarrier() { return RawSyscall.MEMBARRIER.call(MEMBARRIER_CMD_GLOBAL, 0, 0, 0); }
+    public static int membarrier() {
+        return RawSyscall.MEMBARRIER.call(MEMBARRIER_CMD_GLOBAL, 0, 0, 0);
+    }
 
-/// `setrlimit(2)`: sets both limits of locked memory to `RLIM_INFINITY`.
+    /// `setrlimit(2)`: sets both limits of locked memory to `RLIM_INFINITY`.
     public static int unlimitLockedMemory() {
         return PrivilegeCalls.setrlimit(RLIMIT_MEMLOCK, -1);
     }

@@ -11,8 +11,8 @@ enum RawSyscall {
     BPF(321, 280),
     /// Never exported.
     SECCOMP(317, 277),
-/// Never exported.
-MEMBARRIER(324, 283);
+    /// Never exported.
+    MEMBARRIER(324, 283);
 
     private static final SystemCall syscall = SystemCall.of("syscall");
 

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.netfilter;
 
-import warren.linux.libc.ProcessCalls;
-import warren.linux.libc.Outcome;
-import warren.linux.errno.ErrnoException;
 import static warren.linux.netfilter.NftConstants.NFNL_MSG_BATCH_BEGIN;
 import static warren.linux.netfilter.NftConstants.NFNL_MSG_BATCH_END;
 import static warren.linux.netfilter.NftConstants.NFNL_SUBSYS_NFTABLES;
@@ -44,6 +41,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import warren.linux.errno.Errno;
+import warren.linux.errno.ErrnoException;
+import warren.linux.libc.Outcome;
+import warren.linux.libc.ProcessCalls;
 import warren.linux.netlink.AttributeReader;
 import warren.linux.netlink.NetlinkConstants;
 import warren.linux.netlink.NetlinkException;
@@ -177,14 +177,14 @@ public final class Nftables implements AutoCloseable {
     }
 
     /// Waits until the packets that the kernel is handling have left netfilter, so that all later
-/// packets see the current rules at every hook. Takes a few milliseconds.
-///
-/// @throws ErrnoException on a kernel that was booted with `nohz_full`
-public static void awaitPacketsInFlight() throws ErrnoException {
-Outcome.check(ProcessCalls.membarrier(), "membarrier");
-}
+    /// packets see the current rules at every hook. Takes a few milliseconds.
+    ///
+    /// @throws ErrnoException on a kernel that was booted with `nohz_full`
+    public static void awaitPacketsInFlight() throws ErrnoException {
+        Outcome.check(ProcessCalls.membarrier(), "membarrier");
+    }
 
-/// Replaces the rules of a `nat` chain of an `inet` table, in one transaction.
+    /// Replaces the rules of a `nat` chain of an `inet` table, in one transaction.
     public void replaceRules(String table, String chain, List<RandomDnat> translations)
             throws IOException {
         String operation = "replace the rules of " + chain;

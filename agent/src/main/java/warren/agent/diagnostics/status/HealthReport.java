@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -171,20 +170,18 @@ public record HealthReport(
     /// @param facts of any of the peers
     static Diagnosis allSilent(Instant since, Set<PeerEvidence.Fact> facts) {
         boolean mayBeExcluded = facts.contains(PeerEvidence.Fact.NO_PUBLIC_ADMIN);
-        return Objects.requireNonNull(
-                CauseRow.when(
-                                true,
-                                ProblemCode.PEER_UNREACHABLE,
-                                "no other node has answered since " + PeerCause.TIME.format(since))
+        Diagnosis silent =
+                ProblemCode.PEER_UNREACHABLE
+                        .of("no other node has answered since " + PeerCause.TIME.format(since))
                         .because(mayBeExcluded ? PeerCause.MAY_BE_EXCLUDED : PeerCause.UNKNOWN)
                         .fix(
-                                "if they are running, check this node's network and any upstream firewalls")
-                        .fix(mayBeExcluded, PeerCause.CHECK_MEMBERSHIP)
-                        .fix(true, PeerCause.RECONNECT)
-                        .fix(
-                                facts.contains(PeerEvidence.Fact.NO_ENTRY_POINT),
-                                PeerCause.ENTRY_POINT)
-                        .diagnosis());
+                                "if they are running, check this node's network and any upstream firewalls");
+        silent =
+                (mayBeExcluded ? silent.fix(PeerCause.CHECK_MEMBERSHIP) : silent)
+                        .fix(PeerCause.RECONNECT);
+        return facts.contains(PeerEvidence.Fact.NO_ENTRY_POINT)
+                ? silent.fix(PeerCause.ENTRY_POINT)
+                : silent;
     }
 
     static Diagnosis untested(int count, boolean afterOthers) {

@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.api.JsonServer;
 import warren.agent.base.api.RequestBodies;
@@ -40,6 +41,7 @@ import warren.agent.membership.feature.Feature;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.feature.Registry;
 import warren.agent.membership.member.GossipLoop;
+import warren.agent.membership.member.WorkerRoles;
 import warren.agent.naming.discovery.OwnDescriptions;
 import warren.agent.reconcile.Attachments;
 import warren.cluster.node.ClusterDescriptor;
@@ -48,6 +50,7 @@ import warren.control.DockerNetwork;
 import warren.control.Outcome;
 import warren.control.Placement;
 import warren.control.Routes;
+import warren.control.WorkerRights;
 
 /// The Docker integration. Once enabled, it creates Warren's networks in Docker and serves the
 /// driver. Public methods are called from any thread.
@@ -114,8 +117,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
         registry.addRoute(Routes.ENABLE_DOCKER, _ -> enable());
         registry.addRoute(Routes.DISABLE_DOCKER, _ -> disable());
         registry.addFindings(Check.CONTAINERS, this::markerProblems);
-        registry.addFinding(
-                Check.CONTAINERS, () -> stranded.problem(gossip.view().own().isWorker()));
+        registry.addFinding(Check.CONTAINERS, this::strandedProblem);
         registry.addFindings(Check.CONTAINERS, this::unknownNetworks);
         registry.addFindings(Check.CONTAINERS, this::problems);
         registry.addFindings(Check.CONTAINERS, this::ruleProblems);
@@ -131,7 +133,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
     /// Creates the networks in Docker, and connects the containers that have lost them. Idempotent.
     private Outcome<DockerNetwork> enable() throws IOException {
         var reconnected = new AtomicBoolean();
-        Outcome<DockerNetwork> outcome =
+        boolean changed =
                 withDriver(
                         () -> {
                             stranded.disconnectRunning(() -> DockerWatch.held(attachments));
@@ -141,22 +143,43 @@ public final class DockerEngine implements AutoCloseable, Feature {
                             reconnected.set(
                                     stranded.reconnect(() -> DockerWatch.held(attachments)));
                         });
-        return new Outcome<>(outcome.get(), outcome.changed() || reconnected.get());
+        var network =
+                new DockerNetwork(
+                        NAME,
+                        cluster.network().toString(),
+                        alternativeNetwork(),
+                        Stream.ofNullable(strandedProblem()).toList());
+        return new Outcome<>(network, changed || reconnected.get());
+    }
+
+    /// Null unless this node is a worker that may not use the default network.
+    private @Nullable String alternativeNetwork() {
+        WorkerRights rights = WorkerRoles.rights(gossip.view().own(), gossip.networks().table());
+        return rights == null || rights.networks().contains(NAME)
+                ? null
+                : rights.networks().getFirst();
+    }
+
+    private @Nullable Diagnosis strandedProblem() {
+        return stranded.problem(gossip.view().own().isWorker());
     }
 
     /// Removes all of Warren's networks from Docker.
     @CanIgnoreReturnValue
     private Outcome<DockerNetwork> disable() throws IOException {
-        return withDriver(
-                () -> {
-                    networks.removeAll();
-                    files.enableDocker(false);
-                    // Stopped containers still exist, and keep their names.
-                    attachments.setContents(EngineContents.UNKNOWN);
-                    for (String key : DockerWatch.held(attachments)) {
-                        attachments.release(key);
-                    }
-                });
+        boolean changed =
+                withDriver(
+                        () -> {
+                            networks.removeAll();
+                            files.enableDocker(false);
+                            // Stopped containers still exist, and keep their names.
+                            attachments.setContents(EngineContents.UNKNOWN);
+                            for (String key : DockerWatch.held(attachments)) {
+                                attachments.release(key);
+                            }
+                        });
+        return new Outcome<>(
+                new DockerNetwork(NAME, cluster.network().toString(), null, List.of()), changed);
     }
 
     /// Reconciles the networks soon, if Docker is enabled and running. Does not block.
@@ -299,7 +322,9 @@ public final class DockerEngine implements AutoCloseable, Feature {
     }
 
     /// Serves the driver during `work`, and afterwards only if Docker is enabled.
-    private Outcome<DockerNetwork> withDriver(Loop.Task work) throws IOException {
+    ///
+    /// @return whether anything has changed
+    private boolean withDriver(Loop.Task work) throws IOException {
         Installed before = installed(); // install nothing if Docker is unreachable
         locked(
                 () -> {
@@ -312,8 +337,7 @@ public final class DockerEngine implements AutoCloseable, Feature {
                         }
                     }
                 });
-        return new Outcome<>(
-                new DockerNetwork(NAME, cluster.network().toString()), hasChanged(before));
+        return hasChanged(before);
     }
 
     /// What enabling and disabling can change.

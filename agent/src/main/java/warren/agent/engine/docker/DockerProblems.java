@@ -8,6 +8,7 @@ import warren.agent.base.problem.ProblemCode;
 import warren.cluster.network.NetworkEntry.Definition;
 import warren.control.Diagnosis;
 import warren.control.RefusedException;
+import warren.control.WorkerRights;
 import warren.net.IpPrefix;
 
 /// The texts of problems with Docker's daemon, its networks and its containers' access rules.
@@ -180,7 +181,10 @@ final class DockerProblems {
                 : problem.because(failure)
                         .fix(
                                 (isWorker
-                                                ? "if this worker may not use the network, evict it, run `warren leave --force`, and invite it again with `--network NAME`. Otherwise create the missing network on an admin, or"
+                                                ? "if this worker may not use the network, "
+                                                        + WorkerRights.howToChange(
+                                                                "the worker", "`--network NAME`")
+                                                        + ". Otherwise create the missing network on an admin, or"
                                                 : "create the missing network, or")
                                         + " recreate or remove the container, and then run this",
                                 "warren docker enable");

@@ -33,16 +33,16 @@ final class FailClosedRules {
         script.add(Hook.POSTROUTING, "oifname @wr_inside " + SET_MARK + " accept");
     }
 
-/// The kernel deletes a table's chains one by one, in the order of their creation. The chains
-/// that let packets past the filters must go before the chains that check those packets. Call
-/// this method after adding all rules.
-static void orderChains(NftScript script) {
-List.of(Hook.PREROUTING, Hook.MARKING, Hook.POSTROUTING).forEach(script::moveFirst);
-}
+    /// The kernel deletes a table's chains one by one, in the order of their creation. The chains
+    /// that let packets past the filters must go before the chains that check those packets. Call
+    /// this method after adding all rules.
+    static void orderChains(NftScript script) {
+        List.of(Hook.PREROUTING, Hook.MARKING, Hook.POSTROUTING).forEach(script::moveFirst);
+    }
 
-/// The table with all its checks, but without the marks of this class and of [MarkRules].
-static TableContent withoutMarks(TableContent content) {
-return content.withRules(Hook.MARKING.chain(), _ -> "continue")
-.withRules(Hook.POSTROUTING.chain(), rule -> rule.replace(SET_MARK, ""));
-}
+    /// The table with all its checks, but without the marks of this class and of [MarkRules].
+    static TableContent withoutMarks(TableContent content) {
+        return content.withRules(Hook.MARKING.chain(), _ -> "continue")
+                .withRules(Hook.POSTROUTING.chain(), rule -> rule.replace(SET_MARK, ""));
+    }
 }

@@ -65,9 +65,10 @@ final class NftHistory implements AutoCloseable {
     }
 
     /// Reads other programs' tables, and then replaces Warren's table.
-interface Replacement {
-/// Returns the number of transactions.
-int run() throws IOException; }
+    interface Replacement {
+        /// Returns the number of transactions.
+        int run() throws IOException;
+    }
 
     /// Runs a replacement. What other programs change meanwhile, as Docker does while it starts
     /// containers, counts as foreign changes to a known table. A failure changes nothing here.
@@ -75,10 +76,12 @@ int run() throws IOException; }
         NftMonitor during = NftMonitor.open();
         try {
             int before = nftables().generation();
-            int own = replacement.run(); startAt(before + own);
+            int own = replacement.run();
+            startAt(before + own);
             if (!knowsTable()) { // only now, because a large table's events overflow the monitor
                 monitor = during;
-                generation = before; read(own);
+                generation = before;
+                read(own);
             }
         } finally {
             if (monitor != during) {

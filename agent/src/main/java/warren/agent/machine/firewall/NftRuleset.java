@@ -244,7 +244,7 @@ public record NftRuleset(
             unused.addTo(script);
         }
         FailClosedRules.orderChains(script);
-return script.content();
+        return script.content();
     }
 
     private List<String> machineLinks() {

@@ -60,9 +60,13 @@ final class NftScript {
 
         private final String type;
 
-        Hook(String type) { this.type = type; }
+        Hook(String type) {
+            this.type = type;
+        }
 
-String chain() { return "wr_" + name().toLowerCase(Locale.ROOT); }
+        String chain() {
+            return "wr_" + name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /// Deletes the table if it exists. `delete` alone fails if it does not.
@@ -221,12 +225,14 @@ String chain() { return "wr_" + name().toLowerCase(Locale.ROOT); }
     }
 
     /// Moves a base chain, if it has rules, to the start of the table.
-void moveFirst(Hook hook) {
-TableContent.Chain chain = chains.get(hook.chain());
-if (chain != null) { chains.putFirst(hook.chain(), chain); }
-}
+    void moveFirst(Hook hook) {
+        TableContent.Chain chain = chains.get(hook.chain());
+        if (chain != null) {
+            chains.putFirst(hook.chain(), chain);
+        }
+    }
 
-/// Add nothing afterwards.
+    /// Add nothing afterwards.
     TableContent content() {
         return new TableContent(counters, sets, chains);
     }

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import warren.agent.machine.firewall.NftScript.Hook;
-import java.util.Objects;
-import warren.linux.errno.ErrnoException;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -12,11 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.firewall.NftScript.Hook;
 import warren.agent.machine.kernel.Forwarding;
 import warren.control.Diagnosis;
 import warren.control.ProblemException;
+import warren.linux.errno.ErrnoException;
 import warren.linux.netfilter.NftChanges;
 import warren.linux.netfilter.Nftables;
 import warren.net.IpAddress;
@@ -131,41 +131,44 @@ final class NftTable implements AutoCloseable {
             missing = NftFeature.findMissing(nft);
         }
         history.replaceTable(() -> replace(wanted));
-countingSince = history.generation();
-save();
-}
+        countingSince = history.generation();
+        save();
+    }
 
-/// Returns the number of transactions.
-private int replace(NftRuleset wanted) throws IOException {
+    /// Returns the number of transactions.
+    private int replace(NftRuleset wanted) throws IOException {
         List<String> links =
                 wanted.access().targets().stream().map(AccessFilters.Target::id).toList();
         host = HostFilters.find(nftables());
         hasFlowtable = nftables().hasFlowtable();
         missesLegacyFilters = false;
         TableContent content = wanted.content(missing, host, refused(links));
-        
-boolean isFiltering = nftables().hasRules(NftRuleset.TABLE, Hook.POSTROUTING.chain());
-if (isFiltering) { // the old chains keep their rules until the new chains have theirs
-nft.load(content.replacement());
-} else {
-loadChecksFirst(content);
-}
-current = new Loaded(wanted, content); saved = null;
-return isFiltering ? 1 : 2;
-}
 
-/// Loads the table in two transactions. With a single one, a packet could pass the hooks of the
-/// checks just before that transaction, and get its mark just after it.
-private void loadChecksFirst(TableContent content) throws IOException {
-TableContent checks = FailClosedRules.withoutMarks(content);
-nft.load(checks.replacement());
-try {
-Nftables.awaitPacketsInFlight();
-} catch (ErrnoException e) { // starting nft again takes far longer than a packet normally does
-LOG.log(Level.DEBUG, "cannot wait for packets reason={0}", e.getMessage());
-}
-nft.load(Objects.requireNonNull(content.changesFrom(checks)));
-}
+        boolean isFiltering = nftables().hasRules(NftRuleset.TABLE, Hook.POSTROUTING.chain());
+        if (isFiltering) { // the old chains keep their rules until the new chains have theirs
+            nft.load(content.replacement());
+        } else {
+            loadChecksFirst(content);
+        }
+        current = new Loaded(wanted, content);
+        saved = null;
+        return isFiltering ? 1 : 2;
+    }
+
+    /// Loads the table in two transactions. With a single one, a packet could pass the hooks of the
+    /// checks just before that transaction, and get its mark just after it.
+    private void loadChecksFirst(TableContent content) throws IOException {
+        TableContent checks = FailClosedRules.withoutMarks(content);
+        nft.load(checks.replacement());
+        try {
+            Nftables.awaitPacketsInFlight();
+        } catch (
+                ErrnoException
+                        e) { // starting nft again takes far longer than a packet normally does
+            LOG.log(Level.DEBUG, "cannot wait for packets reason={0}", e.getMessage());
+        }
+        nft.load(Objects.requireNonNull(content.changesFrom(checks)));
+    }
 
     /// Returns false if the whole table has to be loaded.
     private boolean update(NftRuleset wanted) {

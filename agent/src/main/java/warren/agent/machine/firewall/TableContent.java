@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import java.util.function.UnaryOperator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,6 +10,7 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -89,13 +89,14 @@ record TableContent(
     }
 
     /// This table with each rule of one chain rewritten, if it has that chain.
-TableContent withRules(String chain, UnaryOperator<String> rewrite) {
-SequencedMap<String, Chain> changed = new LinkedHashMap<>(chains);
-changed.computeIfPresent(chain, (_, it) -> new Chain(it.hook, it.rules.stream().map(rewrite).toList()));
-return new TableContent(counters, sets, changed);
-}
+    TableContent withRules(String chain, UnaryOperator<String> rewrite) {
+        SequencedMap<String, Chain> changed = new LinkedHashMap<>(chains);
+        changed.computeIfPresent(
+                chain, (_, it) -> new Chain(it.hook, it.rules.stream().map(rewrite).toList()));
+        return new TableContent(counters, sets, changed);
+    }
 
-/// The script that replaces the whole table, in one transaction.
+    /// The script that replaces the whole table, in one transaction.
     String replacement() {
         return NftScript.DELETE + text();
     }

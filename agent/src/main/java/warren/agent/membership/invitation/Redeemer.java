@@ -72,6 +72,10 @@ public final class Redeemer {
         return matches(text, Invitation::isForWorker);
     }
 
+    public static String inviteCommand(boolean isForWorker) {
+        return isForWorker ? "warren invite --worker" : "warren invite";
+    }
+
     private static boolean matches(String text, Predicate<Invitation> test) {
         try {
             return test.test(Invitation.parse(text));
@@ -148,8 +152,8 @@ public final class Redeemer {
                 directory.delete(NodeFiles.PENDING_JOIN);
                 throw refused(
                         denied.message(),
-                        "create another with `warren invite%s` on an admin"
-                                .formatted(invitation.isForWorker() ? " --worker" : ""),
+                        "create another with `%s` on an admin"
+                                .formatted(inviteCommand(invitation.isForWorker())),
                         false);
             }
         };

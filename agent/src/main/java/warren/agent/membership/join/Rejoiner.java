@@ -287,9 +287,7 @@ public final class Rejoiner {
     }
 
     private boolean isAdmin(IdentityKey node) {
-        return gossip.view().members().stream()
-                .map(Member::record)
-                .anyMatch(it -> it.identity().equals(node) && WorkerPolicy.speaksForSecrets(it));
+        return WorkerPolicy.isAdmin(node, gossip.view().members().stream().map(Member::record));
     }
 
     /// Finds out whether the agent that rejected all secrets is a member, and which epoch it has.

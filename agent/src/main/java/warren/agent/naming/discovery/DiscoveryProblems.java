@@ -6,6 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.ProblemCode;
 import warren.control.Diagnosis;
+import warren.control.WorkerRights;
 import warren.control.text.NameList;
 import warren.control.text.ShellText;
 
@@ -71,6 +72,7 @@ final class DiscoveryProblems {
                 .because(worker + " is a worker, and its invitation lacks `--share`")
                 .fix("run the container on an admin, or list it in the proxy's own configuration")
                 .fix(
-                        "to let this worker change the routes of proxies, evict it, run `warren leave --force` there, and invite it again with `--share`");
+                        "to let this worker change the routes of proxies, "
+                                + WorkerRights.howToChange(worker, "`--share`"));
     }
 }

@@ -59,6 +59,16 @@ final class Arbiter {
     /// How many removed sets keep their place in a project, in case they are created again.
     static final int MAX_REMEMBERED = 16;
 
+    /// How well this node knows the other nodes' claims.
+    enum Knowledge {
+        /// The agent has just started, and makes no new claim until a peer answers.
+        AWAITED,
+        /// No peer has answered in time, so the stored claims have to do.
+        STORED,
+        /// A peer has confirmed the claims since the agent started.
+        CONFIRMED
+    }
+
     private final NodeId self;
 
     /// Null on an admin.
@@ -111,18 +121,15 @@ final class Arbiter {
     }
 
     /// @param running the names of the running containers
-    /// @param isCurrent whether the other nodes' claims are known well enough to make a new claim
-    /// @param isConfirmed whether a peer has confirmed those claims since the agent started
     void update(
             Map<Slot, Candidate> running,
             EngineContents contents,
             ClusterClaims cluster,
-            boolean isCurrent,
-            boolean isConfirmed,
+            Knowledge knowledge,
             long nowNanos) {
         releaseLostNames(running, contents);
         // Any claim of an admin beats a worker's, even a stored one that has ended since.
-        if (limits == null || isConfirmed) {
+        if (limits == null || knowledge == Knowledge.CONFIRMED) {
             names().forEach(it -> defend(it, cluster));
         }
         withheldNanos.entrySet().removeIf(it -> nowNanos - it.getValue() >= GRACE_NANOS);
@@ -147,7 +154,7 @@ final class Arbiter {
                                         false));
                 put(inherited);
                 defend(inherited, cluster);
-            } else if (isCurrent) {
+            } else if (knowledge != Knowledge.AWAITED) {
                 admit(candidate, cluster, nowNanos);
             }
         }
@@ -394,6 +401,16 @@ final class Arbiter {
 
     Contest.Standing standing(Slot slot) {
         return standings.apply(NameClaim.key(slot.name()));
+    }
+
+    /// Whether a set on this worker has a decided name that the worker's invitation lists.
+    boolean hasListedName(String set) {
+        return limits != null
+                && limits.names().stream()
+                        .flatMap(it -> byName.getOrDefault(it, Set.of()).stream())
+                        .filter(it -> it.set().equals(set))
+                        .map(it -> Objects.requireNonNull(names.get(it)))
+                        .anyMatch(it -> it.isHeld() || it.isWithheld());
     }
 
     /// A worker's claims must not change what an admin's set has, or has had.

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.DataSet;
 import warren.control.Diagnosis;
+import warren.control.WorkerRights;
 import warren.control.text.NameList;
 import warren.control.text.ShellText;
 
@@ -89,10 +90,7 @@ public final class HolderProblems {
     /// @param others the nodes of the other containers
     public static Diagnosis shared(
             String container, String node, Set<String> names, List<String> others) {
-        return ProblemCode.NAME_SHARED
-                .of(
-                        "%s shares %s with other data on %s"
-                                .formatted(container, text(names), NameList.of(others, SHOWN)))
+        return sharing(container, names, others)
                 .because(
                         "these containers had the name before the upgrade, and each keeps it until it is recreated")
                 .fix(replicas())
@@ -120,14 +118,17 @@ public final class HolderProblems {
     /// know that.
     public static Diagnosis sharedUnlisted(
             String container, Set<String> names, List<String> others) {
-        return ProblemCode.NAME_SHARED
-                .of(
-                        "%s shares %s with other data on %s"
-                                .formatted(container, text(names), NameList.of(others, SHOWN)))
+        return sharing(container, names, others)
                 .because(
                         "this worker's invitation does not list the name, so this node's clients and those on other nodes reach different data")
                 .fix("remove the container that has the wrong data, or rename one of the two")
                 .fix(replicas());
+    }
+
+    private static Diagnosis sharing(String container, Set<String> names, List<String> others) {
+        return ProblemCode.NAME_SHARED.of(
+                "%s shares %s with other data on %s"
+                        .formatted(container, text(names), NameList.of(others, SHOWN)));
     }
 
     public static Diagnosis unlisted(String name, String holder) {
@@ -136,7 +137,9 @@ public final class HolderProblems {
                         "this worker's invitation does not list that name, so the clients on other nodes would not follow")
                 .fix("if the two are unrelated databases, rename one")
                 .fix(
-                        "to move the name here, evict this worker, run `warren leave --force`, and invite it again with that name in `--names`");
+                        "to move the name here, "
+                                + WorkerRights.howToChange(
+                                        "this worker", "that name in `--names`"));
     }
 
     public static Diagnosis heldByAdmin(String name, String admin, String adminId) {

@@ -49,8 +49,7 @@ public final class NameHolders {
     private final long startNanos;
 
     private Arbiter arbiter;
-    private boolean hasWaited;
-    private boolean isConfirmed;
+    private Arbiter.Knowledge knowledge = Arbiter.Knowledge.AWAITED;
     private volatile boolean mayPublish;
 
     /// The sets that need not wait, because the operator has chosen them.
@@ -95,17 +94,18 @@ public final class NameHolders {
     /// @param hasCaughtUp whether this node has compared its names with a peer since the agent
     /// started, or has no peer
     public boolean poll(boolean hasCaughtUp) {
-        boolean endsWait =
-                !hasWaited
-                        && (hasCaughtUp || host.nanoTime() - startNanos >= PEER_TIMEOUT.toNanos());
-        if (endsWait) {
-            hasWaited = true;
+        Arbiter.Knowledge before = knowledge;
+        if (hasCaughtUp) {
+            knowledge = Arbiter.Knowledge.CONFIRMED;
+        } else if (before == Arbiter.Knowledge.AWAITED
+                && host.nanoTime() - startNanos >= PEER_TIMEOUT.toNanos()) {
+            knowledge = Arbiter.Knowledge.STORED;
+        }
+        if (before == Arbiter.Knowledge.AWAITED && knowledge != before) {
             mayPublish = true;
             waitedSinceBoot.trySave(true);
         }
-        boolean confirms = hasCaughtUp && !isConfirmed;
-        isConfirmed |= hasCaughtUp;
-        return endsWait || confirms || arbiter.isUndecided() || !isSaved;
+        return knowledge != before || arbiter.isUndecided() || !isSaved;
     }
 
     /// Whether the node has just booted, and so publishes no held name yet. Thread-safe.
@@ -129,7 +129,7 @@ public final class NameHolders {
             }
         }
         List<OwnName> before = arbiter.names();
-        arbiter.update(running, contents, cluster, hasWaited, isConfirmed, host.nanoTime());
+        arbiter.update(running, contents, cluster, knowledge, host.nanoTime());
         for (OwnName old : before) {
             OwnName now = arbiter.get(old.slot());
             if (old.isHeld() && now != null && now.isWithheld()) {
@@ -228,10 +228,7 @@ public final class NameHolders {
 
     /// Whether a worker's invitation lists none of the names of this name's set.
     public boolean isSetUnlisted(OwnName name) {
-        return names().stream()
-                        .filter(it -> it.slot().set().equals(name.slot().set()))
-                        .allMatch(this::isUnlisted)
-                && isUnlisted(name);
+        return isUnlisted(name) && !arbiter.hasListedName(name.slot().set());
     }
 
     /// Whether this node is a worker whose invitation does not list the name.

@@ -5,6 +5,7 @@ import java.util.List;
 import warren.agent.base.problem.ProblemCode;
 import warren.cluster.node.ClusterNames;
 import warren.control.Diagnosis;
+import warren.control.WorkerRights;
 import warren.control.text.NameList;
 
 /// The text of the problems with this node's names. Pure.
@@ -72,8 +73,7 @@ public final class NameProblems {
                                 + " is a worker, and only the names in its invitation count for DNS and access rules")
                 .fix("give the container a name or alias that `warren peers` lists for " + worker)
                 .fix(
-                        "to change that list, evict "
-                                + worker
-                                + ", run `warren leave --force` there, and invite it again with `--worker --names`");
+                        "to change that list, "
+                                + WorkerRights.howToChange(worker, "`--worker --names`"));
     }
 }

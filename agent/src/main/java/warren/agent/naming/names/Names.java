@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -407,6 +408,17 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     /// See [WorkerReports#hiddenAt].
     public List<IpAddress> hiddenAt(String name) {
         return WorkerReports.hiddenAt(name, map.get(), gossip.names().all());
+    }
+
+    /// The name that a worker publishes for its container, even if that name does not count. It is
+    /// the address if the worker publishes none.
+    public String hiddenTitleOf(IpAddress container) {
+        NodeId owner = map.get().owner(container);
+        List<NamedAddress> published =
+                owner == null ? List.of() : gossip.names().all().getOrDefault(owner, List.of());
+        return Optional.ofNullable(PublishedContainer.decode(published).get(container))
+                .map(PublishedContainer::title)
+                .orElse(container.toString());
     }
 
     /// Tests DNS from inside the containers, for `warren doctor`. Blocks.

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.membership.map.NetworkMap;
 import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.cluster.node.WorkerLimits;
 import warren.control.Diagnosis;
 import warren.control.Remedy;
@@ -46,46 +47,52 @@ final class WorkerReports {
     /// Null if no worker does so.
     static @Nullable Diagnosis hidden(
             String name, NetworkMap map, Map<NodeId, List<NamedAddress>> published) {
-        List<IpAddress> found = hiddenAt(name, map, published);
-        NodeId worker = found.isEmpty() ? null : map.owner(found.getFirst());
-        Member member = worker == null ? null : map.member(worker);
-        if (member == null) {
-            return null;
-        }
-        WorkerLimits limits = Objects.requireNonNull(member.record().content().limits());
-        Diagnosis hidden =
-                NameProblems.hidden(member.record().name(), List.of(NamedAddress.ofTitle(name)));
-        return published.getOrDefault(member.id(), List.of()).stream()
-                .filter(it -> it.address().equals(found.getFirst()) && limits.allows(it.name()))
+        return findHidden(name, map, published)
                 .findFirst()
-                .map(
-                        it ->
-                                hidden.withRemedies(
-                                        List.of(
-                                                Remedy.of(
-                                                        "use the container's name " + it.name()))))
-                .orElse(hidden);
+                .map(it -> it.describe(name))
+                .orElse(null);
     }
 
     /// The containers of other workers that have this name, although the name does not count.
     static List<IpAddress> hiddenAt(
             String name, NetworkMap map, Map<NodeId, List<NamedAddress>> published) {
+        return findHidden(name, map, published).map(Hidden::container).toList();
+    }
+
+    /// @param published all names that the worker publishes
+    private record Hidden(NodeRecord worker, IpAddress container, List<NamedAddress> published) {
+        Diagnosis describe(String name) {
+            WorkerLimits limits = Objects.requireNonNull(worker.content().limits());
+            Diagnosis hidden =
+                    NameProblems.hidden(worker.name(), List.of(NamedAddress.ofTitle(name)));
+            return published.stream()
+                    .filter(it -> it.address().equals(container) && limits.allows(it.name()))
+                    .findFirst()
+                    .map(it -> Remedy.of("use the container's name " + it.name()))
+                    .map(it -> hidden.withRemedies(List.of(it)))
+                    .orElse(hidden);
+        }
+    }
+
+    private static Stream<Hidden> findHidden(
+            String name, NetworkMap map, Map<NodeId, List<NamedAddress>> published) {
         String wanted = NamedAddress.ofTitle(name);
-        List<IpAddress> found = new ArrayList<>();
+        Stream.Builder<Hidden> found = Stream.builder();
         for (Member peer : map.peers()) {
             WorkerLimits limits = peer.record().content().limits();
             if (limits != null
                     && !limits.allows(wanted)
                     && !wanted.equalsIgnoreCase(peer.record().name())) {
-                published.getOrDefault(peer.id(), List.of()).stream()
+                List<NamedAddress> all = published.getOrDefault(peer.id(), List.of());
+                all.stream()
                         .filter(
                                 it ->
                                         it.name().equals(wanted)
                                                 && peer.id().equals(map.owner(it.address())))
-                        .forEach(it -> found.add(it.address()));
+                        .forEach(it -> found.add(new Hidden(peer.record(), it.address(), all)));
             }
         }
-        return found;
+        return found.build();
     }
 
     /// A Compose service keeps its name when its containers are replaced.

@@ -26,6 +26,6 @@ public enum Credential {
     /// The command for a new invitation with the same role. Advice must not turn a worker into an
     /// admin.
     String inviteCommand() {
-        return this == WORKER_INVITATION ? "warren invite --worker" : "warren invite";
+        return Redeemer.inviteCommand(this == WORKER_INVITATION);
     }
 }

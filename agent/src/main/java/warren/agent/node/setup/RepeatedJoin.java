@@ -47,8 +47,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
             List<HostPort> seeds,
             @Nullable WebSocketUrl entryPoint,
             @Nullable NodeId issuer,
-            boolean dialed,
-            boolean isForWorker) {}
+            boolean dialed) {}
 
     /// Returns false if the request is for another cluster. Unless `ifNeeded`, it also does for a
     /// token that leads to no missing peer.
@@ -61,7 +60,7 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
         if (target == null) {
             return false;
         }
-        requireRole(target);
+        requireRole(kind);
         settings.requireTimeout(forgetAfter);
         JoinSeeds seeds = seeds(request, kind, target);
         NodeId issuer = target.issuer();
@@ -79,22 +78,22 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
 
     /// Otherwise an operator would take an admin for a worker, or leave an admin's credential on
     /// one.
-    private void requireRole(Target target) throws RefusedException {
+    private void requireRole(Credential kind) throws RefusedException {
         boolean isWorker = core.saved().own().isWorker();
-        if (target.isForWorker() && !isWorker) {
+        if (kind == Credential.WORKER_INVITATION && !isWorker) {
             throw Diagnosis.of(
                             "this node is an admin, and an invitation does not change a member's role")
                     .fix(
                             "to make it a worker, evict it on another admin, run `warren leave --force` here, and join with a new invitation")
                     .refusal();
         }
-        if (isWorker && !target.isForWorker()) {
+        if (isWorker && kind != Credential.WORKER_INVITATION) {
             throw Diagnosis.of(
                             "this node is a worker, and was given a credential that admits admins")
                     .fix(
-                            target.issuer() == null
-                                    ? "run `warren secret rotate` on an admin"
-                                    : "run `warren invite revoke ID` on the admin that issued it")
+                            kind.isInvitation()
+                                    ? "run `warren invite revoke ID` on the admin that issued it"
+                                    : "run `warren secret rotate` on an admin")
                     .fix("reconnect with an invitation from `warren invite --worker`")
                     .refusal();
         }
@@ -198,24 +197,19 @@ public record RepeatedJoin(NodeCore core, Reconciler reconciler, SameSettings se
         return switch (kind) {
             case SECRET_FILE ->
                     SecretFile.hasCreated(text, own)
-                            ? new Target(List.of(), null, null, false, false)
+                            ? new Target(List.of(), null, null, false)
                             : null;
             case INVITATION, WORKER_INVITATION -> {
                 Invitation it = Redeemer.parse(text);
                 yield it.cluster().equals(own)
-                        ? new Target(
-                                it.seeds(),
-                                it.entryPoint(),
-                                it.issuer().id(),
-                                it.isDialed(),
-                                it.isForWorker())
+                        ? new Target(it.seeds(), it.entryPoint(), it.issuer().id(), it.isDialed())
                         : null;
             }
             case TOKEN -> {
                 JoinToken token = NodeMaker.token(text);
                 token.secret().destroy();
                 yield token.cluster().equals(own)
-                        ? new Target(token.seeds(), null, null, false, false)
+                        ? new Target(token.seeds(), null, null, false)
                         : null;
             }
         };

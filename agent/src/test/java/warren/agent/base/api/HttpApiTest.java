@@ -89,9 +89,11 @@ class HttpApiTest {
         node.routes.add(Routes.CONTAINERS, _ -> containers);
         assertEquals(containers, client.containers());
         node.routes.add(
-                Routes.ENABLE_DOCKER, _ -> Outcome.changed(new DockerNetwork("enabled", "")));
+                Routes.ENABLE_DOCKER,
+                _ -> Outcome.changed(new DockerNetwork("enabled", "", null, List.of())));
         node.routes.add(
-                Routes.DISABLE_DOCKER, _ -> Outcome.changed(new DockerNetwork("disabled", "")));
+                Routes.DISABLE_DOCKER,
+                _ -> Outcome.changed(new DockerNetwork("disabled", "", null, List.of())));
         assertEquals("enabled", client.docker(true).name());
         assertEquals("disabled", client.docker(false).name());
         node.routes.add(

@@ -26,7 +26,6 @@ import warren.agent.machine.process.Tool;
 import warren.cluster.probe.Probe;
 import warren.linux.testing.Namespaces;
 import warren.linux.tun.Tun;
-import warren.net.IpAddress;
 
 /// Sends the same random packets through the table with and without its shortcuts. The kernel
 /// handles a packet before the write to a TUN device returns, so all counters must be equal.

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.firewall;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -15,12 +13,13 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.Eventually;
 import warren.agent.machine.kernel.PolicyRules;
 import warren.agent.machine.process.Tool;
 import warren.linux.netfilter.Nftables;
-import warren.agent.Eventually;
 import warren.linux.testing.Namespaces;
 import warren.linux.tun.Tun;
 
@@ -57,9 +56,11 @@ class TableRaceTest {
 
     @TempDir Path directory;
 
-private record Flow(Tun link, MemorySegment packet) {
-void send() throws IOException { var _ = link.write(packet, 0, (int) packet.byteSize()); }
-}
+    private record Flow(Tun link, MemorySegment packet) {
+        void send() throws IOException {
+            var _ = link.write(packet, 0, (int) packet.byteSize());
+        }
+    }
 
     private interface Step {
         void run() throws IOException;
@@ -69,18 +70,29 @@ void send() throws IOException { var _ = link.write(packet, 0, (int) packet.byte
     /// chains, and a slow chain keeps a packet between two hooks. The last command leaves Warren's
     /// table intact.
     @ParameterizedTest
-    @CsvSource({"delete table inet warren, 0", "flush table inet warren, 1000", "add table inet other, 1000"})
+    @CsvSource({
+        "delete table inet warren, 0",
+        "flush table inet warren, 1000",
+        "add table inet other, 1000"
+    })
     void noForbiddenPacketIsMarked(String command, int slowRules) throws IOException {
-        Step reloads = () -> {
-Nft.SYSTEM.load("add rule inet witness slow meta l4proto tcp counter\n".repeat(slowRules));
-            for (int i = 0; i < LOADS; i++) {
-                Nft.SYSTEM.load(command + "\n");
-                load();
-            }
-            assertOnlyAdmittedPacketsPassed();
-        };
+        Step reloads =
+                () -> {
+                    Nft.SYSTEM.load(
+                            "add rule inet witness slow meta l4proto tcp counter\n"
+                                    .repeat(slowRules));
+                    for (int i = 0; i < LOADS; i++) {
+                        Nft.SYSTEM.load(command + "\n");
+                        load();
+                    }
+                    assertOnlyAdmittedPacketsPassed();
+                };
         try (var here = Namespaces.createUnnamed()) {
-            here.run(() -> { flood(reloads); return true; });
+            here.run(
+                    () -> {
+                        flood(reloads);
+                        return true;
+                    });
         }
     }
 
@@ -110,7 +122,7 @@ Nft.SYSTEM.load("add rule inet witness slow meta l4proto tcp counter\n".repeat(s
             Tool.run(ROUTES, "ip", "-batch", "-");
             Nft.SYSTEM.load(WITNESS);
             load();
-            
+
             List<Flow> flows =
                     List.of(
                             new Flow(uplink, datagram(arena, "192.0.2.2", "10.100.4.2")),

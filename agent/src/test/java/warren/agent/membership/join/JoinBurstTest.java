@@ -120,15 +120,7 @@ class JoinBurstTest {
         for (int i = 0; i < 20; i++) {
             SavedNode node = TestNodes.node("n" + i, 2 + i);
             JoinDialer.Welcome _ =
-                    new JoinDialer(
-                                    host,
-                                    TestNodes.CLUSTER,
-                                    TestNodes.secret(),
-                                    node.identity(),
-                                    _ -> null,
-                                    null,
-                                    _ -> true,
-                                    null)
+                    Dialers.of(host, TestNodes.CLUSTER, TestNodes.secret(), node.identity())
                             .join(JoinAddress.tcp(List.of(running.seed())), _ -> node.own());
         }
     }
@@ -155,15 +147,7 @@ class JoinBurstTest {
         StateDirectory state = StateDirectory.open(directory.resolve(node.own().name()));
         EpochSecret secret =
                 new Redeemer(host, state, invitation(OPEN)).redeem(seeds, _ -> null).secret();
-        return new JoinDialer(
-                        host,
-                        TestNodes.CLUSTER,
-                        secret,
-                        node.identity(),
-                        _ -> null,
-                        null,
-                        _ -> true,
-                        null)
+        return Dialers.of(host, TestNodes.CLUSTER, secret, node.identity())
                 .joinPatiently(seeds, _ -> node.own());
     }
 

@@ -128,15 +128,11 @@ class JoinTest {
     @Test
     void aWrongSecretGivesOneErrorAndInstallsNothing() {
         JoinDialer dialer =
-                new JoinDialer(
+                Dialers.of(
                         host,
                         TestNodes.CLUSTER,
                         ClusterSecret.random(new Random(5)),
-                        joiner.identity(),
-                        _ -> null,
-                        null,
-                        _ -> true,
-                        null);
+                        joiner.identity());
         JoinDialer.NotJoinedException e =
                 assertThrows(
                         JoinDialer.NotJoinedException.class,
@@ -330,15 +326,7 @@ class JoinTest {
     }
 
     private JoinDialer dialer(SavedNode node) {
-        return new JoinDialer(
-                host,
-                TestNodes.CLUSTER,
-                TestNodes.secret(),
-                node.identity(),
-                _ -> null,
-                null,
-                _ -> true,
-                null);
+        return Dialers.of(host, TestNodes.CLUSTER, TestNodes.secret(), node.identity());
     }
 
     /// @param isMember whether the answering member still belongs to the cluster

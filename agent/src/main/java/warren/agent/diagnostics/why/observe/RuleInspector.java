@@ -23,7 +23,6 @@ import warren.agent.naming.names.Names;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
-import warren.control.ClusterContainer;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
@@ -145,7 +144,8 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
         if (name == null) {
             return refusal.deniedToHiddenClient(
                     NameProblems.hidden(
-                            map.name(Objects.requireNonNull(owner)), List.of(titleOf(source))));
+                            map.name(Objects.requireNonNull(owner)),
+                            List.of(names.hiddenTitleOf(source))));
         }
         String project = Objects.requireNonNullElse(target.project(), "");
         if (service == null
@@ -159,15 +159,6 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
         String other = names.projectNameOf(source);
         return refusal.deniedToOtherProject(
                 service, other == null ? refusal.client() : service + "." + other);
-    }
-
-    private String titleOf(IpAddress container) {
-        return names.containers().stream()
-                .filter(it -> it.address().equals(container.toString()))
-                .map(ClusterContainer::name)
-                .filter(it -> !it.isEmpty())
-                .findFirst()
-                .orElse(container.toString());
     }
 
     /// Null unless the source is a limited device on this node that may not make the connection.
