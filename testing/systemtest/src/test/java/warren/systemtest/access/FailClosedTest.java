@@ -322,7 +322,8 @@ final class FailClosedTest {
     @Test
     @Order(9)
     void renamedContainersKeepTheRulesOfTheirNames() {
-        cluster.a.warren("access", "set", "files", "guard", "--network", "closed").orFail();
+        var set = cluster.a.warren("access", "set", "files", "guard", "--network", "closed");
+        assertEquals(0, set.exit(), () -> set + "\n" + b.log());
         cluster.a.warren("access", "remove", "*", "--network", "closed").orFail();
         for (String name : List.of("queue", "files")) {
             docker.docker("rename", name, name + "-old").orFail();
