@@ -162,9 +162,8 @@ final class NftTable implements AutoCloseable {
         nft.load(checks.replacement());
         try {
             Nftables.awaitPacketsInFlight();
-        } catch (
-                ErrnoException
-                        e) { // starting nft again takes far longer than a packet normally does
+        } catch (ErrnoException e) {
+            // Starting nft again takes far longer than a packet normally does.
             LOG.log(Level.DEBUG, "cannot wait for packets reason={0}", e.getMessage());
         }
         nft.load(Objects.requireNonNull(content.changesFrom(checks)));

@@ -212,6 +212,22 @@ class NftVersionsTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void addingTheMarksLaterGivesTheSameTable(DebianNft version) throws IOException {
+        Nft nft = new Nft(version.program());
+        TableContent content = Rulesets.FULL.content(Set.of(), HostFilters.BOTH, Map.of());
+        TableContent checks = FailClosedRules.withoutMarks(content);
+        try (var updated = Namespaces.createUnnamed();
+                var loaded = Namespaces.createUnnamed()) {
+            nft.loadIn(updated, checks.replacement());
+            nft.loadIn(updated, content.changesFrom(checks));
+            nft.loadIn(loaded, content.replacement());
+            assertEquals(
+                    loaded.run(NftVersionsTest::objects), updated.run(NftVersionsTest::objects));
+        }
+    }
+
     /// The text of each counter, set and chain, with the elements of sets in a fixed order.
     private static Set<String> objects() throws IOException {
         return Stream.of(

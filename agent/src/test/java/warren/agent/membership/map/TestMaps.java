@@ -5,6 +5,8 @@ import java.util.List;
 import warren.agent.base.store.TestNodes;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.node.Member;
+import warren.cluster.node.MemberState;
+import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.paths.PathSnapshot;
 
@@ -18,5 +20,10 @@ public final class TestMaps {
                 new MembersView(own, List.of(members)),
                 PathSnapshot.NONE,
                 LocalState.NONE);
+    }
+
+    public static Member alive(NodeRecord record) {
+        return new Member(
+                record, NodeAddress.of(TestNodes.CLUSTER, record.id()), MemberState.ALIVE, 0);
     }
 }

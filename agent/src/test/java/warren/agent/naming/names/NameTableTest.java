@@ -2,6 +2,8 @@
 package warren.agent.naming.names;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +65,19 @@ class NameTableTest {
             updated.update(map, own, Map.copyOf(published));
             assertEquals(answers(fresh), answers(updated), "seed " + seed + ", step " + step);
         }
+    }
+
+    @Test
+    void onlyTheOwnerOfAnAddressCanSayThatItHasARule() {
+        NetworkMap map = TestMaps.of(node(1), TestMaps.alive(node(2)), TestMaps.alive(node(3)));
+        IpAddress address = IpAddress.parse("10.100.2.1");
+        List<NamedAddress> marker = List.of(new NamedAddress(NameEncoding.PROTECTED, address));
+        NameTable table = new NameTable(map);
+
+        table.update(map, List.of(), Map.of(node(3).id(), marker));
+        assertFalse(table.hasRule(address));
+        table.update(map, List.of(), Map.of(node(2).id(), marker));
+        assertTrue(table.hasRule(address));
     }
 
     @ParameterizedTest
