@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,8 @@ import warren.control.Diagnosis;
 import warren.control.NodeRequest;
 import warren.control.PromoteRequest;
 import warren.control.Routes;
+import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.net.IpAddress;
 
 /// Which container holds a name if a worker claims that name too.
@@ -163,6 +166,10 @@ final class WorkerHoldersTest extends AdminAndWorker {
                 List.of("pg shares the name pg with other data on a"),
                 worker.problems(ProblemCode.NAME_SHARED).stream().map(Diagnosis::summary).toList());
 
+        run(worker, "client");
+        WhyResult why = worker.agent.daemon().call(Routes.WHY, new WhyRequest("client", "pg"));
+        assertTrue(ProblemCode.NAME_SHARED.isIn(why.others()), why::jsonText);
+
         admin.docker.remove("pg");
         hosts.pass(3);
         assertEquals(Set.of(own), worker.resolve("pg"));
@@ -180,8 +187,12 @@ final class WorkerHoldersTest extends AdminAndWorker {
         hosts.pass(3);
 
         assertEquals(Set.of(holder), worker.resolve(client, "db"));
-        String advice = worker.problems(ProblemCode.NAME_WITHHELD).toString();
-        assertTrue(advice.contains("a worker cannot take a name from an admin"), advice);
+        for (String advice :
+                List.of(
+                        worker.problems(ProblemCode.NAME_WITHHELD).toString(),
+                        worker.why("shop-proxy-1", "db"))) {
+            assertTrue(advice.contains("withheld") && !advice.contains("warren promote"), advice);
+        }
         assertRefused("does not list that name", () -> worker.promote(copy));
     }
 
@@ -375,6 +386,33 @@ final class WorkerHoldersTest extends AdminAndWorker {
                 () -> admin.promote("staging-cache-1"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"shop-cache-1", "staging-cache-2", "cache"})
+    void theAdvisedPromotionWorksIfAWorkerHoldsTheName(String holder) throws IOException {
+        var _ = holder.contains("-") ? worker.up(holder, true) : worker.runWithData(holder);
+        hosts.pass(3);
+        IpAddress staging = admin.up("staging-cache-1", true);
+        run(admin, "client");
+        boolean isUnrelated = !holder.startsWith("staging");
+        String command = "warren promote staging-cache-1" + (isUnrelated ? " --all-clients" : "");
+
+        for (DockerHost host : List.of(admin, worker)) {
+            assertEquals(
+                    List.of(command),
+                    host.problems(ProblemCode.NAME_WITHHELD).stream()
+                            .flatMap(it -> it.remedies().stream())
+                            .flatMap(it -> Stream.ofNullable(it.command()))
+                            .toList());
+        }
+        String why = admin.why("client", "cache");
+        assertTrue(why.contains("`" + command + "`"), why);
+        admin.agent
+                .daemon()
+                .call(Routes.PROMOTE, new PromoteRequest("staging-cache-1", null, isUnrelated));
+        hosts.pass(3);
+        assertEquals(Set.of(staging), admin.resolve("cache"));
+    }
+
     @Test
     void anAliasOnAWorkerKeepsItsClientsWhenStagingIsPromoted() throws IOException {
         for (DockerHost host : List.of(worker, admin)) {
@@ -529,5 +567,12 @@ final class WorkerHoldersTest extends AdminAndWorker {
         passOnAdmins(3);
 
         assertEquals(Set.of(db), admin.resolve(client, "db"));
+    }
+
+    @Test
+    void promotingAWorkerExplainsHowToChangeItsRole() {
+        for (DockerHost host : List.of(admin, worker)) {
+            assertRefused("to make vps an admin, evict it", () -> host.promote("vps"));
+        }
     }
 }

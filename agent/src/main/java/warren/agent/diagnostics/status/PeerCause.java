@@ -65,7 +65,7 @@ record PeerCause(
 
     static final Remedy CHECK_MEMBERSHIP =
             Remedy.of(
-                    "if `warren peers` on an admin no longer lists this node, or the secret was rotated while this node was off, run `warren leave --force` here, and join with an invitation from `warren invite --worker --dial HOST` that has the limits of this node's role");
+                    "if `warren peers` on an admin no longer lists this node, or the secret was rotated while this node was off, run `warren leave --force` here, and join with an invitation from `warren invite --worker` that has the limits of this node's role. A public host also needs `--dial HOST`");
 
     static final String MAY_BE_EXCLUDED =
             "a worker that cannot connect to an admin is not told of its eviction";
@@ -189,13 +189,11 @@ record PeerCause(
                 when(onlyTunnel, PEER_UNREACHABLE, "the agent of " + silence())
                         .because("its tunnel is up, and " + UNKNOWN)
                         .fix(true, doctor()),
-                when(onlyProbes && mayBeExcluded(), PEER_UNREACHABLE, silence())
-                        .because(
-                                "its agent runs, so it has dropped this worker, or a firewall filters WireGuard")
-                        .fix(true, CHECK_MEMBERSHIP)
-                        .fix(
-                                "if a firewall between the nodes filters WireGuard, allow WireGuard there")
-                        .fix(has(Fact.NO_ENTRY_POINT), ENTRY_POINT),
+                excluded(
+                        onlyProbes && mayBeExcluded(),
+                        "filters WireGuard",
+                        Remedy.of(
+                                "if a firewall between the nodes filters WireGuard, allow WireGuard there")),
                 when(onlyProbes && has(Fact.FILTERED), TUNNEL_FILTERED, silence())
                         .because(
                                 "the tunnel is silent, but its agent answers other UDP packets on the same port")
@@ -272,6 +270,14 @@ record PeerCause(
     private List<CauseRow> silentHost() {
         boolean alone = !othersConnected && !peer.isRunning();
         return List.of(
+                // Other peers may still count as connected for some seconds after an eviction.
+                excluded(
+                        isSilent()
+                                && has(Fact.JOIN_PORT_OPEN)
+                                && has(Fact.NO_PUBLIC_ADMIN)
+                                && member().record().isWorker(),
+                        "blocks UDP",
+                        hasUdp() ? openPort() : openRelay()),
                 when(isSilent() && has(Fact.JOIN_PORT_OPEN), UDP_BLOCKED, silence())
                         .because("UDP gets no reply, but its join port accepts TCP connections")
                         .fix(true, doctor())
@@ -305,7 +311,16 @@ record PeerCause(
                         .fix(alone && has(Fact.NO_ENTRY_POINT), ENTRY_POINT));
     }
 
-    // Rows that appear twice, with different codes.
+    // Rows that appear twice.
+
+    /// @param fault what a firewall does if it is the cause instead
+    private CauseRow excluded(boolean condition, String fault, Remedy allow) {
+        return when(condition, PEER_UNREACHABLE, silence())
+                .because("its agent runs, so it has dropped this worker, or a firewall " + fault)
+                .fix(true, CHECK_MEMBERSHIP)
+                .fix(true, allow)
+                .fix(has(Fact.NO_ENTRY_POINT), ENTRY_POINT);
+    }
 
     private CauseRow silentRelay(boolean condition, ProblemCode code) {
         String relay = peer.silentRelays().stream().findFirst().orElse("");

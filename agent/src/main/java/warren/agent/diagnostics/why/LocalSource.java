@@ -91,6 +91,7 @@ final class LocalSource {
             results = WhyReport.ofBothVersions(results, overIpv6);
         }
         parts.addAll(results);
+        parts.add(WhyReport.remarks(names.shared(service.baseName())));
         IpAddress stable =
                 client == null || name == null ? null : names.stableAddress(client, name);
         if (stable != null && dns == null && results.stream().allMatch(WhyReport::isGood)) {

@@ -127,7 +127,7 @@ final class Arbiter {
             ClusterClaims cluster,
             Knowledge knowledge,
             long nowNanos) {
-        releaseLostNames(running, contents);
+        release(lostNames(running, contents), cluster);
         // Any claim of an admin beats a worker's, even a stored one that has ended since.
         if (limits == null || knowledge == Knowledge.CONFIRMED) {
             names().forEach(it -> defend(it, cluster));
@@ -215,11 +215,12 @@ final class Arbiter {
 
     /// A stopped set keeps its names on a network. A running set has only the names of its
     /// containers.
-    private void releaseLostNames(Map<Slot, Candidate> running, EngineContents contents) {
+    private List<OwnName> lostNames(Map<Slot, Candidate> running, EngineContents contents) {
         Map<String, Set<Integer>> networks =
                 running.keySet().stream()
                         .collect(groupingBy(Slot::set, mapping(Slot::network, toSet())));
         Set<String> unreported = new HashSet<>();
+        List<OwnName> lost = new ArrayList<>();
         for (OwnName name : names().reversed()) {
             Slot slot = name.slot();
             boolean isLost;
@@ -236,9 +237,10 @@ final class Arbiter {
                 isLost = unreported.size() > MAX_UNREPORTED;
             }
             if (isLost) {
-                release(name);
+                lost.add(name);
             }
         }
+        return lost;
     }
 
     /// Whether a name belongs to a stopped container, while another container uses the same data,
@@ -265,19 +267,49 @@ final class Arbiter {
     }
 
     /// Releases the names that a set has on some networks.
-    void removeSet(String set, IntPredicate networks) {
-        names().stream()
-                .filter(it -> it.slot().set().equals(set) && networks.test(it.slot().network()))
-                .forEach(this::release);
+    void removeSet(String set, IntPredicate networks, ClusterClaims cluster) {
+        release(
+                names().stream()
+                        .filter(
+                                it ->
+                                        it.slot().set().equals(set)
+                                                && networks.test(it.slot().network()))
+                        .toList(),
+                cluster);
     }
 
-    private void release(OwnName name) {
-        NameClaim claim = name.claim();
-        if (claim == null) {
-            remove(name.slot());
-        } else {
-            names.put(name.slot(), name.with(claim.released()));
+    private void release(List<OwnName> lost, ClusterClaims cluster) {
+        // Before any change, because the release of a name depends on the set's other names.
+        List<OwnName> released =
+                lost.stream()
+                        .filter(OwnName::isHeld)
+                        .map(it -> it.with(releasedClaim(it, cluster)))
+                        .toList();
+        released.forEach(it -> names.put(it.slot(), it));
+        lost.stream().filter(OwnName::isWithheld).forEach(it -> remove(it.slot()));
+    }
+
+    private NameClaim releasedClaim(OwnName name, ClusterClaims cluster) {
+        NameClaim claim = Objects.requireNonNull(name.claim());
+        Slot slot = name.slot();
+        if (standing(slot) != Contest.Standing.LOCAL) {
+            return claim.released();
         }
+        // Hides exactly the claims that exist now, whatever the clocks say.
+        return cluster.of(slot.name(), slot.network()).stream()
+                .filter(it -> it.isAdmin() && it.claim().isLive() && maySplit(name))
+                .map(it -> it.claim().priority())
+                .max(Long::compare)
+                .map(claim::releasedAt)
+                .orElseGet(claim::voided);
+    }
+
+    /// Whether other nodes ignore a name that this worker's clients use. Clients use a listed
+    /// service, and not the container's own name beside it.
+    boolean maySplit(OwnName name) {
+        Slot slot = name.slot();
+        return standing(slot) == Contest.Standing.LOCAL
+                && !(slot.name().equalsIgnoreCase(name.container()) && hasListedName(slot.set()));
     }
 
     /// Whether no former holder is left that a released claim would have to stop.
@@ -288,16 +320,15 @@ final class Arbiter {
         }
         var released = entry(claim);
         Slot slot = name.slot();
-        return released.standing() == Contest.Standing.LOCAL
-                || believed(contest(slot, cluster)).isBeaten(released)
+        return believed(contest(slot, cluster)).isBeaten(released)
                 || Stream.concat(
                                 cluster.of(slot.name(), slot.network()).stream(),
                                 cluster.ofForgotten(slot.name(), slot.network()).stream())
+                        .filter(it -> it.claim().isLive())
                         .noneMatch(
                                 it ->
-                                        it.claim().isLive()
-                                                && it.competesWith(released)
-                                                && released.outranks(it));
+                                        (it.competesWith(released) && released.outranks(it))
+                                                || released.confines(it));
     }
 
     /// Withholds a held name if another claim has won.
@@ -335,7 +366,7 @@ final class Arbiter {
                         || cluster.olderNodes(slot.name(), slot.network(), scope).isEmpty())) {
             boolean wasConfined =
                     isSeparate || (previous != null && previous.kind() == Kind.PROJECT);
-            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(others, scope);
+            Kind kind = wasConfined ? Kind.PROJECT : kindBeside(all, scope);
             long now = clock.instant().getEpochSecond();
             long priority = above(slot, cluster, cluster.hasMajority() ? now : -now);
             put(candidate.with(claim(slot, scope, kind, priority, isSeparate)));
@@ -415,10 +446,10 @@ final class Arbiter {
 
     /// A worker's claims must not change what an admin's set has, or has had.
     private Contest believed(Contest all) {
-        return limits == null ? all.withoutWorkers() : all;
+        return limits == null ? all.without(Contest.Standing.WORKER) : all;
     }
 
-    private Contest.Entry entry(NameClaim own) {
+    Contest.Entry entry(NameClaim own) {
         return new Contest.Entry(self, standings.apply(own.key()), own);
     }
 

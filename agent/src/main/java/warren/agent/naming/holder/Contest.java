@@ -49,16 +49,34 @@ public record Contest(List<Entry> entries) {
             }
             if (byStanding != 0
                     && (standing == Standing.LOCAL || other.standing == Standing.LOCAL)) {
-                return byStanding < 0; // no other node hears of that release
+                return byStanding > 0 ? hides(other) : !other.hides(this);
             }
             int byPriority = Long.compare(claim.priority(), other.claim.priority());
             return byPriority > 0
                     || (byPriority == 0 && !claim.isInherited() && node.compareTo(other.node) < 0);
         }
 
+        /// Whether this is the release of a `LOCAL` claim, and an admin's claim is no newer. The
+        /// admin never hears of the release, but recreating the worker's container must not send
+        /// its clients to other data.
+        boolean hides(Entry other) {
+            return standing == Standing.LOCAL
+                    && !claim.isLive()
+                    && other.isAdmin()
+                    && claim.priority() >= other.claim.priority();
+        }
+
+        /// Whether this release [#hides] another project's set from the clients outside that
+        /// project.
+        boolean confines(Entry other) {
+            return hides(other)
+                    && !claim.isSeparate()
+                    && claim.scope().isNamesakeOf(other.claim.scope());
+        }
+
         /// A worker could name any project, so its project never lets it hold a name beside an
         /// admin.
-        boolean competesWith(ServiceId scope) {
+        public boolean competesWith(ServiceId scope) {
             return standing == Standing.WORKER || claim.competesWith(scope);
         }
 
@@ -74,8 +92,8 @@ public record Contest(List<Entry> entries) {
         return new Contest(Stream.concat(entries.stream(), Stream.of(added)).toList());
     }
 
-    Contest withoutWorkers() {
-        return new Contest(entries.stream().filter(it -> it.standing != Standing.WORKER).toList());
+    Contest without(Standing standing) {
+        return new Contest(entries.stream().filter(it -> it.standing != standing).toList());
     }
 
     boolean isBeaten(Entry entry) {
@@ -89,7 +107,7 @@ public record Contest(List<Entry> entries) {
 
     /// Whether a container on an admin holds the name, which no worker's container may then share.
     public boolean isHeldByAdmin() {
-        return holders().stream().anyMatch(Entry::isAdmin);
+        return without(Standing.LOCAL).holders().stream().anyMatch(Entry::isAdmin);
     }
 
     /// The holders that keep a set with this scope from the name.
@@ -120,6 +138,7 @@ public record Contest(List<Entry> entries) {
     /// projects already shared the name at the upgrade, neither is known to be right.
     boolean isConfined(Entry holder) {
         return holder.claim.kind() == NameClaim.Kind.PROJECT
+                || entries.stream().anyMatch(it -> it.confines(holder))
                 || namesakes(holder.claim.scope()).stream()
                         .anyMatch(
                                 it ->

@@ -15,14 +15,15 @@ import warren.control.text.ShellText;
 /// The text of the problems with names that two sets of data have. Pure.
 public final class HolderProblems {
     private static final int SHOWN = 3;
+    private static final String ONE_HOLDER = "a worker's name has one holder in all projects";
 
     private HolderProblems() {}
 
     /// The set that holds a name.
     ///
     /// @param nodes more than one if several Compose projects have the name
-    /// @param isFinal whether it is on an admin, and the withheld container is on a worker
-    public record Holder(List<String> nodes, boolean isRunning, boolean isFinal) {}
+    /// @param obstacle to promoting the withheld container
+    public record Holder(List<String> nodes, boolean isRunning, Obstacle obstacle) {}
 
     /// @param holder null if no set holds the names
     public static Diagnosis withheld(
@@ -39,18 +40,45 @@ public final class HolderProblems {
                     .fix("if its data is current, promote it on " + node, promote(container));
         }
         String where = NameList.all(holder.nodes);
-        if (holder.isFinal) {
-            return problem.because(
-                            "a container on the admin %s holds the name, and a worker cannot take a name from an admin"
-                                    .formatted(where))
-                    .fix(
-                            "if %s was started by mistake or is an unrelated database, remove or rename it"
-                                    .formatted(container))
-                    .fix(
-                            "to move the name, make sure that the invitation of %s lists it. Remove the container on %s, or evict that node if it is gone, and run `%s` on %s"
-                                    .formatted(node, where, promote(container), node))
-                    .fix(replicas());
-        }
+        String remove =
+                "if %s was started by mistake or is an unrelated database, remove or rename it"
+                        .formatted(container);
+        return switch (holder.obstacle) {
+            case NONE -> promotable(problem, container, node, holder);
+            case OTHER_CLIENTS ->
+                    problem.because(
+                                    "a container on the worker %s holds the name for other clients, and %s"
+                                            .formatted(where, ONE_HOLDER))
+                            .fix(remove)
+                            .fix(
+                                    "to replace that container for all clients, promote %s on %s"
+                                            .formatted(container, node),
+                                    promote(container) + " --all-clients");
+            case HELD_BY_ADMIN ->
+                    problem.because(
+                                    "a container on the admin %s holds the name, and a worker cannot take a name from an admin"
+                                            .formatted(where))
+                            .fix(remove)
+                            .fix(
+                                    "to move the name, remove the container on %s, or evict that node if it is gone, and run `%s` on %s"
+                                            .formatted(where, promote(container), node))
+                            .fix(replicas());
+            case UNLISTED ->
+                    problem.because(
+                                    "a container on %s holds the name, which the invitation of the worker %s does not list"
+                                            .formatted(where, node))
+                            .fix(remove)
+                            .fix(
+                                    "to move the name, first "
+                                            + WorkerRights.howToChange(
+                                                    node, "that name in `--names`"))
+                            .fix(replicas());
+        };
+    }
+
+    private static Diagnosis promotable(
+            Diagnosis problem, String container, String node, Holder holder) {
+        String where = NameList.all(holder.nodes);
         if (!holder.isRunning) {
             return problem.because(
                             "a container on %s holds the name but is not running, and %s keeps other data"
@@ -121,8 +149,26 @@ public final class HolderProblems {
         return sharing(container, names, others)
                 .because(
                         "this worker's invitation does not list the name, so this node's clients and those on other nodes reach different data")
-                .fix("remove the container that has the wrong data, or rename one of the two")
+                .fix(
+                        "remove or rename the container that has the wrong data. If that is "
+                                + container
+                                + ", then run `warren promote` for the other container on its node")
                 .fix(replicas());
+    }
+
+    /// What follows [#sharedUnlisted] once the worker's container is removed.
+    public static Diagnosis hiddenByRemoved(
+            String container, Set<String> names, List<String> others) {
+        String where = NameList.of(others, SHOWN);
+        return ProblemCode.NAME_WITHHELD
+                .of("this node's clients do not reach %s on %s".formatted(text(names), where))
+                .because(
+                        "they used the data of %s on this node, until that container was removed or renamed"
+                                .formatted(container))
+                .fix("if they need that data, create " + container + " again")
+                .fix(
+                        "to send them to the other data, promote its container on " + where,
+                        promote(names.iterator().next()));
     }
 
     private static Diagnosis sharing(String container, Set<String> names, List<String> others) {
@@ -140,6 +186,15 @@ public final class HolderProblems {
                         "to move the name here, "
                                 + WorkerRights.howToChange(
                                         "this worker", "that name in `--names`"));
+    }
+
+    static Diagnosis heldForOtherClients(String container, String name) {
+        return Diagnosis.of("a container on a worker holds the name " + name + " for other clients")
+                .because(ONE_HOLDER + ", so those clients would lose their data")
+                .fix("give one of the two services another name")
+                .fix(
+                        "to replace that container for all clients, add `--all-clients`",
+                        promote(container) + " --all-clients");
     }
 
     public static Diagnosis heldByAdmin(String name, String admin, String adminId) {
@@ -216,6 +271,18 @@ public final class HolderProblems {
                         "if the container is on this node but has no Docker volume, give it the option "
                                 + DataSet.OPTION
                                 + "=false");
+    }
+
+    /// In Docker Swarm, `promote` turns a worker into a manager.
+    public static Diagnosis notForNodes(String worker) {
+        return Diagnosis.of(
+                        worker
+                                + " is a node, and `warren promote` only moves the name of a container")
+                .fix(
+                        "to make %s an admin, %s"
+                                .formatted(
+                                        worker,
+                                        WorkerRights.howToChange("it", "plain `warren invite`")));
     }
 
     private static String replicas() {

@@ -135,7 +135,11 @@ public record NameClaim(
 
     /// Like [#released], but the claim beats no other claim.
     NameClaim voided() {
-        return new NameClaim(key, network, scope, Kind.RELEASED, -OFFSET, released().isSeparate);
+        return releasedAt(-OFFSET);
+    }
+
+    NameClaim releasedAt(long next) {
+        return new NameClaim(key, network, scope, Kind.RELEASED, next, released().isSeparate);
     }
 
     NameClaim as(Kind next) {

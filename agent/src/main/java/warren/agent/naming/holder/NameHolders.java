@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,7 @@ import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.feature.NodeCore;
 import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.PromoteRequest;
 import warren.control.RefusedException;
@@ -125,7 +127,8 @@ public final class NameHolders {
             if (!container.isDocker() && !container.names().data().exists()) {
                 // The option is gone, but only on this network.
                 int network = overlay.around(container.address()).number();
-                arbiter.removeSet(DataSet.ofName(container.title()).id(), it -> it == network);
+                arbiter.removeSet(
+                        DataSet.ofName(container.title()).id(), it -> it == network, cluster);
             }
         }
         List<OwnName> before = arbiter.names();
@@ -145,8 +148,8 @@ public final class NameHolders {
     }
 
     /// Notes that a container outside Docker is gone for good. Call [#update] next.
-    public void removed(String container) {
-        arbiter.removeSet(DataSet.ofName(container).id(), _ -> true);
+    public void removed(String container, ClusterClaims cluster) {
+        arbiter.removeSet(DataSet.ofName(container).id(), _ -> true, cluster);
     }
 
     /// The claims for gossip.
@@ -211,6 +214,11 @@ public final class NameHolders {
         return arbiter.names().stream().filter(it -> it.isHeld() || it.isWithheld()).toList();
     }
 
+    /// A claim of this node, as it competes with others.
+    public Contest.Entry entry(NameClaim own) {
+        return arbiter.entry(own);
+    }
+
     public boolean isRunning(OwnName name) {
         return running.containsKey(name.slot());
     }
@@ -226,9 +234,36 @@ public final class NameHolders {
                         false);
     }
 
-    /// Whether a worker's invitation lists none of the names of this name's set.
-    public boolean isSetUnlisted(OwnName name) {
-        return isUnlisted(name) && !arbiter.hasListedName(name.slot().set());
+    /// The standing of a name's whole set, which is `LOCAL` only if a worker's invitation lists
+    /// none
+    /// of the set's names.
+    public Contest.Standing standing(OwnName name) {
+        return isUnlisted(name) && arbiter.hasListedName(name.slot().set())
+                ? Contest.Standing.WORKER
+                : arbiter.standing(name.slot());
+    }
+
+    /// See [Arbiter#maySplit].
+    public boolean maySplit(OwnName name) {
+        return arbiter.maySplit(name);
+    }
+
+    /// For each name of a removed set, the admins whose claims it [hides][Contest.Entry#hides].
+    public Map<OwnName, List<NodeId>> hiddenAdmins(ClusterClaims cluster) {
+        Map<OwnName, List<NodeId>> all = new LinkedHashMap<>();
+        for (OwnName name : arbiter.names()) {
+            NameClaim claim = name.claim();
+            if (claim == null || claim.isLive()) {
+                continue;
+            }
+            Contest.Entry release = arbiter.entry(claim);
+            for (Contest.Entry other : arbiter.contest(name.slot(), cluster).holders()) {
+                if (release.hides(other) && release.competesWith(other)) {
+                    all.computeIfAbsent(name, _ -> new ArrayList<>()).add(other.node());
+                }
+            }
+        }
+        return all;
     }
 
     /// Whether this node is a worker whose invitation does not list the name.

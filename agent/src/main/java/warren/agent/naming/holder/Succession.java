@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import warren.agent.machine.container.ServiceId;
 import warren.cluster.node.NamedAddress;
-import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.RefusedException;
 
@@ -43,17 +42,14 @@ public record Succession(
                         : known.scope();
         // A worker's claim has lost to a set that holds the name.
         List<Contest.Entry> rivals =
-                (held == null ? others : others.withoutWorkers()).rivals(scope);
+                (held == null ? others : others.without(Contest.Standing.WORKER)).rivals(scope);
+        boolean staysInProject = request.project() != null || isServiceName(name);
+        // A set on a worker has further obstacles, which the caller checks.
         if (!request.allClients()
-                && rivals.stream().anyMatch(it -> isUnrelatedOnWorker(it, name, scope, request))) {
-            throw Diagnosis.of(
-                            "a container on a worker holds the name "
-                                    + name.slot().name()
-                                    + " for other clients")
-                    .because(
-                            "a worker's name has one holder in all projects, so those clients would lose their data")
-                    .fix("give one of the two services another name")
-                    .fix("to replace that container for all clients, add `--all-clients`")
+                && rivals.stream()
+                        .map(it -> Obstacle.of(it, Contest.Standing.ADMIN, scope, staysInProject))
+                        .anyMatch(Obstacle.OTHER_CLIENTS::equals)) {
+            throw HolderProblems.heldForOtherClients(name.container(), name.slot().name())
                     .refusal();
         }
         if (!request.allClients()
@@ -77,18 +73,6 @@ public record Succession(
                 forAll || request.allClients() ? NameClaim.Kind.ALL : NameClaim.Kind.PROJECT,
                 false,
                 rivals);
-    }
-
-    /// Whether a worker's container has clients that it would keep if it ran on an admin.
-    private static boolean isUnrelatedOnWorker(
-            Contest.Entry rival, OwnName name, ServiceId scope, PromoteRequest request) {
-        ServiceId theirs = rival.claim().scope();
-        boolean wouldBeSeparate =
-                theirs.equals(ServiceId.NONE)
-                        && !scope.equals(ServiceId.NONE)
-                        && (request.project() != null || isServiceName(name));
-        return rival.standing() == Contest.Standing.WORKER
-                && (wouldBeSeparate || theirs.isNamesakeOf(scope));
     }
 
     /// A Compose service may be the successor of a holder outside Compose, or an unrelated database

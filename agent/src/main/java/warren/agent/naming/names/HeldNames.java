@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.EngineContents;
 import warren.agent.membership.feature.NodeCore;
@@ -16,6 +17,7 @@ import warren.agent.membership.member.NameReplica;
 import warren.agent.naming.holder.Contest;
 import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.holder.NameHolders;
+import warren.agent.naming.holder.Obstacle;
 import warren.agent.naming.holder.OwnName;
 import warren.agent.naming.holder.Succession;
 import warren.control.Diagnosis;
@@ -32,7 +34,7 @@ final class HeldNames {
     private final Supplier<KnownClaims> knownClaims;
     private final NameHolders holders;
     private volatile boolean hasData;
-    private volatile List<Diagnosis> conflicts = List.of();
+    private volatile List<NameConflicts.Conflict> conflicts = List.of();
 
     /// The [NameTable#version] that the holders have last seen.
     private long decidedVersion;
@@ -51,7 +53,16 @@ final class HeldNames {
 
     /// The conflicts that the last [#decide] has found. Thread-safe.
     List<Diagnosis> conflicts() {
-        return conflicts;
+        return conflicts.stream().map(NameConflicts.Conflict::problem).toList();
+    }
+
+    /// Those of the [#conflicts] in which one name leads to several sets of data. Thread-safe.
+    List<Diagnosis> shared(String name) {
+        return conflicts.stream()
+                .filter(it -> it.names().contains(name))
+                .map(NameConflicts.Conflict::problem)
+                .filter(ProblemCode.NAME_SHARED::matches)
+                .toList();
     }
 
     /// See [NameHolders#isWaiting]. Thread-safe.
@@ -78,7 +89,7 @@ final class HeldNames {
 
     /// See [NameHolders#removed].
     void removed(String container) {
-        holders.removed(container);
+        holders.removed(container, knownClaims.get());
     }
 
     /// Lets time pass, and returns whether to [#decide] again although no container has changed.
@@ -124,8 +135,9 @@ final class HeldNames {
     }
 
     private void checkOnWorker(Succession step, KnownClaims claims) throws RefusedException {
+        Contest.Standing standing = holders.standing(step.name());
         boolean isUnlisted = holders.isUnlisted(step.name());
-        if (isUnlisted && !holders.isSetUnlisted(step.name())) {
+        if (isUnlisted && standing != Contest.Standing.LOCAL) {
             return; // such as the container's own name beside its listed service
         }
         if (step.isSeparate() && !isUnlisted) {
@@ -141,11 +153,12 @@ final class HeldNames {
         String name = step.name().slot().name();
         for (Contest.Entry rival : rivals) {
             String node = map.get().name(rival.node());
-            if (isUnlisted && rival.standing() != Contest.Standing.LOCAL) {
-                throw HolderProblems.unlisted(name, node).refusal();
-            }
-            if (rival.isAdmin()) {
-                throw HolderProblems.heldByAdmin(name, node, rival.node().toString()).refusal();
+            switch (Obstacle.of(rival, standing, step.scope(), false)) {
+                case UNLISTED -> throw HolderProblems.unlisted(name, node).refusal();
+                case HELD_BY_ADMIN ->
+                        throw HolderProblems.heldByAdmin(name, node, rival.node().toString())
+                                .refusal();
+                case NONE, OTHER_CLIENTS -> {} // the step has allowed for other clients
             }
         }
     }

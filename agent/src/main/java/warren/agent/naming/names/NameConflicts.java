@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.ServiceId;
@@ -18,18 +18,23 @@ import warren.agent.naming.holder.Contest;
 import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.holder.NameClaim;
 import warren.agent.naming.holder.NameHolders;
+import warren.agent.naming.holder.Obstacle;
 import warren.agent.naming.holder.OwnName;
 import warren.agent.naming.holder.Succession;
+import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.WorkerLimits;
 import warren.control.Diagnosis;
 import warren.control.Promotion;
 
 /// Finds the names that two sets of data have, and says which set holds them.
 record NameConflicts(NameTable table, NetworkMap map) {
 
+    record Conflict(Set<String> names, Diagnosis problem) {}
+
     /// The conflicts in which one of this node's sets takes part.
-    List<Diagnosis> of(NameHolders holders, ClusterClaims claims) {
+    List<Conflict> of(NameHolders holders, ClusterClaims claims) {
         Map<Withheld, Set<String>> withheld = new LinkedHashMap<>();
         Map<Shared, Set<String>> shared = new LinkedHashMap<>();
         Map<Shared, Set<String>> unlisted = new LinkedHashMap<>();
@@ -50,14 +55,15 @@ record NameConflicts(NameTable table, NetworkMap map) {
                                             name,
                                             network,
                                             own.service(),
-                                            map.own().isWorker())),
+                                            holders.standing(own))),
                             name);
                 }
                 continue;
             }
+            Contest.Entry entry = holders.entry(claim);
             for (PublishedContainer other : table.withheld(name, it -> it.number() == network)) {
                 boolean isOnWorker = map.isOtherWorker(map.owner(other.address()));
-                if (!isLocal(other) && (isOnWorker || claim.competesWith(other.service()))) {
+                if (!isLocal(other) && (isOnWorker || entry.competesWith(other.service()))) {
                     add(
                             withheld,
                             new Withheld(
@@ -66,17 +72,18 @@ record NameConflicts(NameTable table, NetworkMap map) {
                                     new HolderProblems.Holder(
                                             List.of(map.own().name()),
                                             holders.isRunning(own),
-                                            isOnWorker && !map.own().isWorker())),
+                                            Obstacle.among(
+                                                    List.of(entry),
+                                                    Contest.Standing.ofOther(isOnWorker),
+                                                    other.service(),
+                                                    name))),
                             name);
                 }
             }
             if (holders.isUndecidedBetweenProjects(own, claims)) {
                 add(undecided, own.container(), name);
             }
-            // Clients use the listed service, and not the container's own name.
-            if (name.equalsIgnoreCase(own.container())
-                    ? holders.isSetUnlisted(own)
-                    : holders.isUnlisted(own)) {
+            if (holders.maySplit(own)) {
                 List<String> nodes =
                         holders.rivals(own, claims).stream()
                                 .filter(it -> it.standing() != Contest.Standing.LOCAL)
@@ -110,23 +117,53 @@ record NameConflicts(NameTable table, NetworkMap map) {
                         name);
             }
         }
-        List<Diagnosis> all = new ArrayList<>();
-        withheld.forEach((it, names) -> all.add(it.describe(names)));
-        unlisted.forEach(
-                (it, names) ->
-                        all.add(HolderProblems.sharedUnlisted(it.container, names, it.nodes)));
-        undecided.forEach(
-                (it, names) ->
-                        all.add(HolderProblems.sharedByProjects(it, map.own().name(), names)));
-        shared.forEach(
-                (it, names) ->
-                        all.add(
-                                it.isInherited
-                                        ? HolderProblems.shared(
-                                                it.container, map.own().name(), names, it.nodes)
-                                        : HolderProblems.sharedWithOlderNode(
-                                                it.container, names, it.nodes)));
-        return all;
+        Map<Shared, Set<String>> hidden = new LinkedHashMap<>();
+        holders.hiddenAdmins(claims)
+                .forEach(
+                        (own, admins) ->
+                                add(
+                                        hidden,
+                                        new Shared(
+                                                own.container(),
+                                                admins.stream().map(this::name).sorted().toList(),
+                                                false),
+                                        own.slot().name()));
+        return Stream.of(
+                        conflicts(
+                                hidden,
+                                (it, names) ->
+                                        HolderProblems.hiddenByRemoved(
+                                                it.container, names, it.nodes)),
+                        conflicts(withheld, Withheld::describe),
+                        conflicts(
+                                unlisted,
+                                (it, names) ->
+                                        HolderProblems.sharedUnlisted(
+                                                it.container, names, it.nodes)),
+                        conflicts(
+                                undecided,
+                                (it, names) ->
+                                        HolderProblems.sharedByProjects(
+                                                it, map.own().name(), names)),
+                        conflicts(
+                                shared,
+                                (it, names) ->
+                                        it.isInherited
+                                                ? HolderProblems.shared(
+                                                        it.container,
+                                                        map.own().name(),
+                                                        names,
+                                                        it.nodes)
+                                                : HolderProblems.sharedWithOlderNode(
+                                                        it.container, names, it.nodes)))
+                .flatMap(it -> it)
+                .toList();
+    }
+
+    private static <K> Stream<Conflict> conflicts(
+            Map<K, Set<String>> found, BiFunction<K, Set<String>, Diagnosis> describe) {
+        return found.entrySet().stream()
+                .map(it -> new Conflict(it.getValue(), describe.apply(it.getKey(), it.getValue())));
     }
 
     /// @param holder null if no set holds the name
@@ -157,10 +194,8 @@ record NameConflicts(NameTable table, NetworkMap map) {
                 continue;
             }
             int network = map.cluster().network().around(each.address()).number();
-            boolean isOnWorker =
-                    isLocal(each)
-                            ? map.own().isWorker()
-                            : map.isOtherWorker(map.owner(each.address()));
+            Contest.Standing standing = standing(each);
+            boolean isOnWorker = standing != Contest.Standing.ADMIN;
             Contest contest = table.contest(name, network);
             List<Contest.Entry> rivals = contest.rivals(service);
             // A worker's listed name competes with every project.
@@ -173,7 +208,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
                     new Withheld(
                             title(each),
                             nodeOf(each),
-                            holder(holders, name, network, service, isOnWorker)));
+                            holder(holders, name, network, service, standing)));
         }
         return all.stream().map(it -> it.describe(Set.of(name))).toList();
     }
@@ -207,6 +242,10 @@ record NameConflicts(NameTable table, NetworkMap map) {
     }
 
     Diagnosis nothingToPromote(String wanted) {
+        if (Stream.concat(Stream.of(map.own()), map.peers().stream().map(Member::record))
+                .anyMatch(it -> it.isWorker() && it.name().equalsIgnoreCase(wanted))) {
+            return HolderProblems.notForNodes(wanted);
+        }
         List<String> nodes =
                 table.withheld(NamedAddress.ofTitle(wanted), _ -> true).stream()
                         .map(this::nodeOf)
@@ -220,7 +259,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
             String name,
             int network,
             ServiceId service,
-            boolean isForWorker) {
+            Contest.Standing standing) {
         List<NodeId> nodes =
                 Stream.concat(
                                 holders.stream().map(Contest.Entry::node),
@@ -233,7 +272,21 @@ record NameConflicts(NameTable table, NetworkMap map) {
         return new HolderProblems.Holder(
                 nodes.stream().map(this::name).sorted().toList(),
                 nodes.stream().allMatch(it -> table.isPublishedBy(it, name)),
-                isForWorker && holders.stream().anyMatch(Contest.Entry::isAdmin));
+                Obstacle.among(holders, standing, service, name));
+    }
+
+    /// Like [NameHolders#standing], for a container on any node.
+    private Contest.Standing standing(PublishedContainer container) {
+        if (!isLocal(container)) {
+            return Contest.Standing.ofOther(map.isOtherWorker(map.owner(container.address())));
+        }
+        WorkerLimits limits = map.own().content().limits();
+        if (limits == null) {
+            return Contest.Standing.ADMIN;
+        }
+        return limits.names().stream().map(NameEncoding::key).anyMatch(container::has)
+                ? Contest.Standing.WORKER
+                : Contest.Standing.LOCAL;
     }
 
     private static String title(PublishedContainer container) {

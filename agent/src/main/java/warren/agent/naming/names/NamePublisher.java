@@ -22,6 +22,7 @@ import warren.agent.membership.map.Protections;
 import warren.agent.membership.member.NameReplica;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
 import warren.control.Routes;
@@ -104,6 +105,11 @@ public final class NamePublisher implements Feature {
             table.update(now, own, others);
             return new KnownClaims(table, now, others);
         }
+    }
+
+    /// See [HeldNames#shared].
+    List<Diagnosis> shared(String name) {
+        return held.shared(name);
     }
 
     /// See [HeldNames#isWaiting].

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -231,6 +230,11 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
                 .withheld(NamedAddress.ofTitle(name), client, publisher.isWaiting());
     }
 
+    /// The problems of this node's containers that share a name with other data.
+    public List<Diagnosis> shared(String name) {
+        return publisher.shared(NamedAddress.ofTitle(name));
+    }
+
     /// Sends a real DNS query from inside a container. Blocks.
     ///
     /// @return why the query has failed; null if it has succeeded
@@ -410,15 +414,9 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return WorkerReports.hiddenAt(name, map.get(), gossip.names().all());
     }
 
-    /// The name that a worker publishes for its container, even if that name does not count. It is
-    /// the address if the worker publishes none.
+    /// See [WorkerReports#titleAt].
     public String hiddenTitleOf(IpAddress container) {
-        NodeId owner = map.get().owner(container);
-        List<NamedAddress> published =
-                owner == null ? List.of() : gossip.names().all().getOrDefault(owner, List.of());
-        return Optional.ofNullable(PublishedContainer.decode(published).get(container))
-                .map(PublishedContainer::title)
-                .orElse(container.toString());
+        return WorkerReports.titleAt(container, map.get(), gossip.names().all());
     }
 
     /// Tests DNS from inside the containers, for `warren doctor`. Blocks.

@@ -40,7 +40,11 @@ final class WorkerReports {
                         .sorted()
                         .distinct()
                         .toList();
-        return hidden.isEmpty() ? null : NameProblems.hidden(map.own().name(), hidden);
+        return hidden.isEmpty()
+                ? null
+                : NameProblems.hidden(map.own().name(), hidden)
+                        .fix(
+                                "a container that is only a client needs no listed name, unless an access rule has to admit it");
     }
 
     /// Explains a name that another worker publishes, although its limits do not list the name.
@@ -57,6 +61,20 @@ final class WorkerReports {
     static List<IpAddress> hiddenAt(
             String name, NetworkMap map, Map<NodeId, List<NamedAddress>> published) {
         return findHidden(name, map, published).map(Hidden::container).toList();
+    }
+
+    /// The name that a worker publishes for its container, even if that name does not count. It is
+    /// the address if the worker publishes none.
+    static String titleAt(
+            IpAddress container, NetworkMap map, Map<NodeId, List<NamedAddress>> published) {
+        List<String> names =
+                Stream.ofNullable(map.owner(container))
+                        .flatMap(it -> published.getOrDefault(it, List.of()).stream())
+                        .filter(it -> it.address().equals(container))
+                        .map(NamedAddress::name)
+                        .toList();
+        return Objects.requireNonNullElse(
+                new PublishedContainer(container, names).title(), container.toString());
     }
 
     /// @param published all names that the worker publishes

@@ -80,4 +80,13 @@ final class PeerCauseTest {
                 StatusSamples.cause("JOIN_PORT_OPEN JOIN_PORT_UNATTENDED " + facts, List.of())
                         .code());
     }
+
+    @Test
+    void onlyAnAdminsOpenJoinPortRulesOutAnEviction() {
+        String facts = "NO_PUBLIC_ADMIN JOIN_PORT_OPEN";
+
+        assertEquals("udp-blocked", StatusSamples.cause(facts, List.of()).code());
+        Diagnosis found = StatusSamples.cause(facts + " worker", List.of());
+        assertEquals(PeerCause.CHECK_MEMBERSHIP, found.remedies().getFirst());
+    }
 }

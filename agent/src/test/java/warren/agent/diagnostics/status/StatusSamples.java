@@ -13,12 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.base.store.TestNodes;
 import warren.agent.diagnostics.status.PeerEvidence.Fact;
+import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.cluster.node.Nodes;
 import warren.control.Diagnosis;
 import warren.control.PathSide;
 import warren.net.IpAddress;
@@ -29,6 +30,9 @@ public final class StatusSamples {
     private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");
     private static final NodeRecord OWN = TestNodes.node("host-a", 21).own();
     private static final NodeRecord PEER = TestNodes.node("host-b", 22).own();
+    private static final NodeRecord WORKER =
+            NodeRecord.sign(
+                    PEER.content().withLimits(Nodes.LIMITS), Nodes.identity(1), TestNodes.CLUSTER);
     private static final Diagnosis NO_ROUTE =
             UnderlayRoutes.noRoute("host-b", Set.of(IpAddress.parse("203.0.113.2")));
 
@@ -59,6 +63,7 @@ public final class StatusSamples {
                         "others BOTH_BEHIND_NAT",
                         "alone NO_PUBLIC_ADMIN",
                         "alone NO_PUBLIC_ADMIN PROBE_REPLY FILTERED",
+                        "alone NO_PUBLIC_ADMIN worker JOIN_PORT_OPEN",
                         "others USES_ENTRY_POINT",
                         "others hears",
                         "others",
@@ -111,7 +116,10 @@ public final class StatusSamples {
     /// @param facts the names of [Fact]s, and lower-case words for the other evidence
     static Diagnosis cause(String facts, List<Diagnosis> local) {
         Set<String> words = Set.of(facts.split(" "));
-        Member peer = peer(words.contains("left") ? MemberState.LEFT : MemberState.DEAD);
+        Member peer =
+                TestMaps.member(
+                        words.contains("worker") ? WORKER : PEER,
+                        words.contains("left") ? MemberState.LEFT : MemberState.DEAD);
         var remote =
                 new PathSide(
                         "host-b",
@@ -137,9 +145,7 @@ public final class StatusSamples {
                         words.contains("replaced") ? OWN : null,
                         words.contains("others") ? remote : null);
         NodeRecord third = TestNodes.node("host-c", 77).own();
-        Member other =
-                new Member(
-                        third, NodeAddress.of(TestNodes.CLUSTER, third.id()), MemberState.ALIVE, 0);
+        Member other = TestMaps.member(third, MemberState.ALIVE);
         Map<NodeId, Duration> clones = new HashMap<>();
         Map.of("own-clone", OWN, "peer-clone", PEER, "other-clone", third)
                 .forEach(
@@ -156,6 +162,6 @@ public final class StatusSamples {
     }
 
     private static Member peer(MemberState state) {
-        return new Member(PEER, NodeAddress.of(TestNodes.CLUSTER, PEER.id()), state, 0);
+        return TestMaps.member(PEER, state);
     }
 }

@@ -23,7 +23,10 @@ public final class TestMaps {
     }
 
     public static Member alive(NodeRecord record) {
-        return new Member(
-                record, NodeAddress.of(TestNodes.CLUSTER, record.id()), MemberState.ALIVE, 0);
+        return member(record, MemberState.ALIVE);
+    }
+
+    public static Member member(NodeRecord record, MemberState state) {
+        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
     }
 }

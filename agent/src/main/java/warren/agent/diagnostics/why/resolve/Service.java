@@ -86,7 +86,7 @@ public record Service(String name, Ports ports) {
     }
 
     /// The name without `.vip` and the domain.
-    String baseName() {
+    public String baseName() {
         String stable = stable();
         return stable == null ? NameText.plain(name) : stable;
     }
