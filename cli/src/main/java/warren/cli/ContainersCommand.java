@@ -41,7 +41,11 @@ final class ContainersCommand {
             @Nullable ContainerRule rule,
             List<SharedContainer> shared) {
         String allow() {
-            return rule == null ? "*" : Objects.requireNonNullElse(rule.allow(), "?");
+            if (rule != null) {
+                return Objects.requireNonNullElse(rule.allow(), "?");
+            }
+            // A dead node may have applied a rule that it could no longer announce.
+            return container.state().equals("unknown") ? "?" : "*";
         }
 
         List<String> networkRules() {

@@ -102,7 +102,7 @@ final class PeersCommand {
         Map<String, List<String>> workers = new TreeMap<>();
         for (PeerStatus peer : peers) {
             WorkerRights rights = peer.worker();
-            if (rights != null) {
+            if (rights != null && !peer.state().equals("left")) {
                 workers.computeIfAbsent(rights.describe(), _ -> new ArrayList<>()).add(peer.name());
             }
         }

@@ -21,6 +21,7 @@ import warren.control.Membership;
 import warren.control.Message;
 import warren.control.PathInfo;
 import warren.control.PeerStatus;
+import warren.control.WorkerRights;
 
 /// `join --ephemeral`, `forget` for several nodes, and how `peers` shows them.
 final class FleetCommandsTest {
@@ -98,13 +99,22 @@ final class FleetCommandsTest {
     }
 
     private void answerPeer(PathInfo path, String endpoint, Long forgetAfterSeconds) {
+        answerPeer("dead", null, path, endpoint, forgetAfterSeconds);
+    }
+
+    private void answerPeer(
+            String state,
+            WorkerRights rights,
+            PathInfo path,
+            String endpoint,
+            Long forgetAfterSeconds) {
         PeerStatus peer =
                 new PeerStatus(
                         "runner",
                         "01",
                         "::1",
                         "key",
-                        "dead",
+                        state,
                         endpoint,
                         null,
                         0,
@@ -117,7 +127,7 @@ final class FleetCommandsTest {
                         path,
                         forgetAfterSeconds,
                         false,
-                        null);
+                        rights);
         agent.answer("/v1/peers", 200, Message.jsonText(List.of(peer)));
     }
 
@@ -137,5 +147,18 @@ final class FleetCommandsTest {
         answerPeer(new PathInfo(PathInfo.Kind.NONE, null, null), "127.64.1.2:293", null);
 
         assertFalse(run(Exit.DONE, "peers").contains("127.64"));
+    }
+
+    @Test
+    void peersShowsTheLimitsOfAWorkerUntilItHasLeft() {
+        var rights = new WorkerRights(List.of("warren"), List.of("proxy"), false, null);
+        var path = new PathInfo(PathInfo.Kind.NONE, null, null);
+
+        answerPeer("dead", rights, path, null, null);
+        assertTrue(
+                run(Exit.DONE, "peers")
+                        .contains("limits: runner (networks: warren; names: proxy)"));
+        answerPeer("left", rights, path, null, null);
+        assertFalse(run(Exit.DONE, "peers").contains("limits:"));
     }
 }

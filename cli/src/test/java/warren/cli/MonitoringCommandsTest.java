@@ -55,21 +55,7 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
         agent.answer(
                 "/v1/containers",
                 200,
-                Message.jsonText(
-                        List.of(
-                                new ClusterContainer(
-                                        "db",
-                                        "b",
-                                        "ab",
-                                        "shop",
-                                        "10.100.192.2",
-                                        "running",
-                                        "ready",
-                                        false,
-                                        List.of(),
-                                        List.of(),
-                                        List.of(),
-                                        ClusterContainer.Kind.CONTAINER))));
+                Message.jsonText(List.of(container("10.100.192.2", "running"))));
         assertEquals(
                 "CONTAINER  NODE  NETWORK  ADDRESS       STATE\ndb         b     shop     10.100.192.2  running\n",
                 run(Exit.DONE, "containers"));
@@ -81,6 +67,44 @@ final class MonitoringCommandsTest extends FakeAgentFixture {
                         List.of(new ContainerRule("ab", "10.100.192.2", "web:80", List.of()))));
         assertTrue(run(Exit.DONE, "containers").endsWith("running  web:80\n"));
         assertTrue(run(Exit.DONE, "containers --json").contains("\"allow\":\"web:80\""));
+    }
+
+    @Test
+    void aContainerOfADeadNodeIsNotShownAsOpen() {
+        agent.answer(
+                "/v1/rules",
+                200,
+                Message.jsonText(
+                        List.of(new ContainerRule("ab", "10.100.192.2", "web", List.of()))));
+        agent.answer("/v1/shared", 200, "[]");
+        agent.answer(
+                "/v1/containers",
+                200,
+                Message.jsonText(
+                        List.of(
+                                container("10.100.192.2", "running"),
+                                container("10.100.192.3", "running"),
+                                container("10.100.192.4", "unknown"))));
+
+        assertEquals(
+                List.of("ALLOW", "web", "*", "?"),
+                run(Exit.DONE, "containers").lines().map(it -> it.replaceAll(".* ", "")).toList());
+    }
+
+    private static ClusterContainer container(String address, String state) {
+        return new ClusterContainer(
+                "db",
+                "b",
+                "ab",
+                "shop",
+                address,
+                state,
+                "ready",
+                false,
+                List.of(),
+                List.of(),
+                List.of(),
+                ClusterContainer.Kind.CONTAINER);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import warren.control.Diagnosis;
 import warren.control.DockerNetwork;
 import warren.control.Membership;
 import warren.control.Outcome;
@@ -35,6 +36,19 @@ final class NewOptionsTest extends FakeAgentFixture {
         assertTrue(run(Exit.DONE, "join - --json").endsWith("\"changed\":false}\n"));
         assertEquals("{\"changed\":false}\n", run(Exit.DONE, "device rm a --if-needed --json"));
         assertTrue(run(Exit.DONE, "docker enable --json").endsWith("\"changed\":true}\n"));
+    }
+
+    @Test
+    void dockerEnableShowsAUsableNetworkAndTheContainersThatStayDisconnected() {
+        var stranded = Diagnosis.of("container-stranded", "db has lost its network");
+        agent.answer(
+                "/v1/docker/enable",
+                200,
+                Outcome.changed(new DockerNetwork("warren", "s", "front", List.of(stranded)))
+                        .jsonText());
+
+        assertTrue(run(Exit.DONE, "docker enable").contains("docker run --network front IMAGE"));
+        assertTrue(err.toString().contains("db has lost its network"), err::toString);
     }
 
     @ParameterizedTest

@@ -83,7 +83,8 @@ record WorkerFeature(NodeCore core, Invitations invitations, NetworkChoice choic
                     core.cluster().network(), networks, names, rights.share(), devices);
         } catch (IllegalArgumentException e) {
             throw RefusedException.of(
-                    String.valueOf(e.getMessage()), "list fewer names or networks");
+                    String.valueOf(e.getMessage()),
+                    "shorten that list to what the worker needs to share with other nodes");
         }
     }
 

@@ -66,7 +66,9 @@ public record WorkerLimits(
         }
         if (String.join(",", names).length() > MAX_NAMES_LENGTH) {
             throw new IllegalArgumentException(
-                    "a worker's names may have " + MAX_NAMES_LENGTH + " characters in total");
+                    "a worker's names may have "
+                            + MAX_NAMES_LENGTH
+                            + " characters in total, including the commas");
         }
     }
 

@@ -15,6 +15,7 @@ import warren.agent.machine.container.Ports;
 import warren.agent.machine.device.Device;
 import warren.agent.naming.names.Names;
 import warren.control.Remedy;
+import warren.control.WorkerRights;
 import warren.control.text.ShellText;
 
 /// Advises how a client and a server can come to share a network. Pure.
@@ -114,6 +115,13 @@ public record NetworkAdvice(
     /// A network of `peer` that `end` can join without opening anything else. On the default
     /// network, an isolated end would reach every container that has no rule.
     private Optional<String> joinable(End end, End peer) {
+        return suitable(end, peer)
+                .filter(it -> mayUse(end, it))
+                .min(Comparator.comparing(it -> !it.equals(Names.COMMON_NETWORK)));
+    }
+
+    /// The networks that would be [#joinable] if `end` were on an admin.
+    private Stream<String> suitable(End end, End peer) {
         boolean mayJoinCommon = end.networks.isEmpty() && (end.isContainer() || !end.isProtected);
         return peer.networks.stream()
                 .filter(
@@ -121,9 +129,7 @@ public record NetworkAdvice(
                                 it.equals(Names.COMMON_NETWORK)
                                         ? mayJoinCommon
                                         : !occupied.contains(it))
-                .filter(it -> mayUse(end, it))
-                .filter(it -> !end.isConfined || internal.contains(it))
-                .min(Comparator.comparing(it -> !it.equals(Names.COMMON_NETWORK)));
+                .filter(it -> !end.isConfined || internal.contains(it));
     }
 
     private boolean mayUse(End end, String network) {
@@ -198,11 +204,26 @@ public record NetworkAdvice(
                         .distinct()
                         .toList();
         if (!limited.isEmpty()) {
-            return Remedy.of(
-                    advice
-                            + "run this on an admin. A worker may use only the networks of its invitation, so then evict %s, run `warren leave --force` there, create a new invitation with `--network %s` added, and repeat `warren why`"
-                                    .formatted(String.join(" and ", limited), network),
-                    create);
+            // Not the default network, which would let the worker reach all its containers.
+            return suitable(client, server)
+                    .filter(it -> named.contains(it) && !it.equals(Names.COMMON_NETWORK))
+                    .findFirst()
+                    .map(
+                            it ->
+                                    Remedy.of(
+                                            "%s could join the network %s. %s"
+                                                    .formatted(
+                                                            client.name,
+                                                            it,
+                                                            inviteAgain(client.node, it))))
+                    .orElseGet(
+                            () ->
+                                    Remedy.of(
+                                            advice
+                                                    + "run this on an admin. "
+                                                    + inviteAgain(
+                                                            String.join(" and ", limited), network),
+                                            create));
         }
         if (server.kind == Kind.OTHER_CONTAINER) {
             return Remedy.of(
@@ -228,6 +249,11 @@ public record NetworkAdvice(
                                 + "run this on %s, and repeat `warren why` for the last step"
                                         .formatted(server.node),
                         create + " && " + connectCommand(server, network, serverRule()));
+    }
+
+    private static String inviteAgain(String worker, String network) {
+        return "A worker may use only the networks of its invitation, so %s. Then repeat `warren why`"
+                .formatted(WorkerRights.howToChange(worker, "`--network " + network + "` added"));
     }
 
     private Remedy testFromContainer() {

@@ -3,6 +3,7 @@ package warren.agent.diagnostics.why.resolve;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -259,24 +260,31 @@ class NetworkAdviceTest {
     void aWorkerIsSentOnlyToNetworksOfItsInvitation() {
         var proxy = new End(Kind.CONTAINER, "proxy", "vps", null, List.of("front"), true, false);
         var db = new End(Kind.CONTAINER, "db", "home", null, List.of("back"), true, false);
-        Function<List<String>, Remedy> withNetworks =
-                listed ->
+        BiFunction<List<String>, Set<String>, Remedy> advice =
+                (listed, occupied) ->
                         new NetworkAdvice(
                                         proxy,
                                         db,
                                         Ports.ALL,
-                                        Set.of(),
+                                        occupied,
                                         Set.of(),
                                         Set.of("front", "back"),
                                         Map.of("vps", listed))
                                 .remedy();
 
-        assertTrue(withNetworks.apply(List.of("front", "back")).command().endsWith(" back proxy"));
-        Remedy limited = withNetworks.apply(List.of("front"));
-        assertEquals("warren network create --internal proxy-db", limited.command());
         assertTrue(
-                limited.text().contains("evict vps")
-                        && limited.text().contains("`--network proxy-db`"),
-                limited::text);
+                advice.apply(List.of("front", "back"), Set.of()).command().endsWith(" back proxy"));
+        Remedy existing = advice.apply(List.of("front"), Set.of());
+        assertNull(existing.command());
+        assertTrue(
+                existing.text().contains("evict vps")
+                        && existing.text().contains("`--network back`"),
+                existing::text);
+        Remedy created = advice.apply(List.of("front"), Set.of("back"));
+        assertEquals("warren network create --internal proxy-db", created.command());
+        assertTrue(
+                created.text().contains("evict vps")
+                        && created.text().contains("`--network proxy-db`"),
+                created::text);
     }
 }
