@@ -78,6 +78,11 @@ public record Diagnosis(
         return new Diagnosis(code, summary, evidence, append(remedies, remedy), node);
     }
 
+    /// Appends a remedy if the facts leave it possible.
+    public Diagnosis fix(boolean possible, Remedy remedy) {
+        return possible ? fix(remedy) : this;
+    }
+
     public Diagnosis fix(String text) {
         return fix(Remedy.of(text));
     }

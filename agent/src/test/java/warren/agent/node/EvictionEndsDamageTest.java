@@ -161,8 +161,7 @@ final class EvictionEndsDamageTest {
         MemoryContainer db = MemoryContainer.start(bad, "db", null, "web");
         MemoryContainer web = MemoryContainer.start(a, "web", null, "db");
         agents.pass(Duration.ofSeconds(10));
-        AgentSocket socket = MaliciousMember.takeOverSocket(bad);
-        agents.pass(Duration.ZERO);
+        AgentSocket socket = MaliciousMember.takeOverSocket(agents, bad);
         exchangeGrants(socket, web);
         exchangeDiagnostics(socket, db);
         exchangeDescriptions(socket);

@@ -88,8 +88,7 @@ final class HostileWorkerAgentsTest {
             long seed, @TempDir(factory = Agents.InMemory.class) Path directory)
             throws IOException {
         start(seed, directory);
-        AgentSocket socket = MaliciousMember.takeOverSocket(bad);
-        agents.pass(Duration.ZERO);
+        AgentSocket socket = MaliciousMember.takeOverSocket(agents, bad);
         var grants =
                 new ExtremeGrants(
                         socket,

@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import warren.agent.base.store.SavedNode;
@@ -37,12 +38,13 @@ final class MaliciousMember {
     }
 
     /// Replaces the socket on which an agent exchanges datagrams with other agents.
-    static AgentSocket takeOverSocket(Agents.Agent agent) throws IOException {
+    static AgentSocket takeOverSocket(Agents agents, Agents.Agent agent) throws IOException {
         agent.components().core.socket().close();
         var map = agent.components().core.map();
         var socket =
                 new AgentSocket(agent.host(), agent.nodeAddress(), it -> map.get().memberAt(it));
         socket.start();
+        agents.pass(Duration.ZERO);
         return socket;
     }
 

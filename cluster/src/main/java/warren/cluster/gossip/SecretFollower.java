@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -48,8 +47,8 @@ final class SecretFollower {
 
     /// Whether a node is an admin that may answer this worker's join exchange.
     boolean isKnownAdmin(IdentityKey key) {
-        return WorkerPolicy.isAdmin(
-                key, Stream.ofNullable(roster.get(key.id())).map(it -> it.record));
+        MemberEntry known = roster.get(key.id());
+        return known != null && WorkerPolicy.isAdmin(key, known.record);
     }
 
     /// Whether it is useless to ask an admin for a secret that this node has declined before.

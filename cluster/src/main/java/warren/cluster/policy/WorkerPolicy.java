@@ -2,7 +2,6 @@
 package warren.cluster.policy;
 
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.cluster.node.IdentityKey;
 import warren.cluster.node.KnownNode;
@@ -155,8 +154,8 @@ public final class WorkerPolicy {
         return !member.isWorker();
     }
 
-    /// Whether the holder of a key is one of these members, and [#speaksForSecrets].
-    public static boolean isAdmin(IdentityKey key, Stream<NodeRecord> members) {
-        return members.anyMatch(it -> it.identity().equals(key) && speaksForSecrets(it));
+    /// Whether a member holds this key, and [#speaksForSecrets].
+    public static boolean isAdmin(IdentityKey key, NodeRecord member) {
+        return member.identity().equals(key) && speaksForSecrets(member);
     }
 }

@@ -714,6 +714,6 @@ public final class MemoryNode {
     }
 
     private boolean isAdmin(IdentityKey node) {
-        return WorkerPolicy.isAdmin(node, gossip().known().stream().map(KnownNode::record));
+        return gossip().known().stream().anyMatch(it -> WorkerPolicy.isAdmin(node, it.record()));
     }
 }

@@ -42,10 +42,8 @@ record CauseRow(@Nullable Diagnosis diagnosis) {
 
     /// Adds a remedy if the facts leave it possible, unless the row has enough likelier remedies.
     CauseRow fix(boolean possible, Remedy remedy) {
-        return diagnosis != null
-                        && possible
-                        && diagnosis.remedies().size() < ProblemCode.MAX_REMEDIES
-                ? new CauseRow(diagnosis.fix(remedy))
+        return diagnosis != null && diagnosis.remedies().size() < ProblemCode.MAX_REMEDIES
+                ? new CauseRow(diagnosis.fix(possible, remedy))
                 : this;
     }
 }

@@ -170,18 +170,13 @@ public record HealthReport(
     /// @param facts of any of the peers
     static Diagnosis allSilent(Instant since, Set<PeerEvidence.Fact> facts) {
         boolean mayBeExcluded = facts.contains(PeerEvidence.Fact.NO_PUBLIC_ADMIN);
-        Diagnosis silent =
-                ProblemCode.PEER_UNREACHABLE
-                        .of("no other node has answered since " + PeerCause.TIME.format(since))
-                        .because(mayBeExcluded ? PeerCause.MAY_BE_EXCLUDED : PeerCause.UNKNOWN)
-                        .fix(
-                                "if they are running, check this node's network and any upstream firewalls");
-        silent =
-                (mayBeExcluded ? silent.fix(PeerCause.CHECK_MEMBERSHIP) : silent)
-                        .fix(PeerCause.RECONNECT);
-        return facts.contains(PeerEvidence.Fact.NO_ENTRY_POINT)
-                ? silent.fix(PeerCause.ENTRY_POINT)
-                : silent;
+        return ProblemCode.PEER_UNREACHABLE
+                .of("no other node has answered since " + PeerCause.TIME.format(since))
+                .because(mayBeExcluded ? PeerCause.MAY_BE_EXCLUDED : PeerCause.UNKNOWN)
+                .fix("if they are running, check this node's network and any upstream firewalls")
+                .fix(mayBeExcluded, PeerCause.CHECK_MEMBERSHIP)
+                .fix(PeerCause.RECONNECT)
+                .fix(facts.contains(PeerEvidence.Fact.NO_ENTRY_POINT), PeerCause.ENTRY_POINT);
     }
 
     static Diagnosis untested(int count, boolean afterOthers) {

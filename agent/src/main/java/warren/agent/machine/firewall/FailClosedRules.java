@@ -40,7 +40,8 @@ final class FailClosedRules {
         List.of(Hook.PREROUTING, Hook.MARKING, Hook.POSTROUTING).forEach(script::moveFirst);
     }
 
-    /// The table with all its checks, but without the marks of this class and of [MarkRules].
+    /// The table with all its checks, but without the marks of this class and of [MarkRules]. The
+    /// marking chain keeps placeholders, because a base chain cannot be added by an update.
     static TableContent withoutMarks(TableContent content) {
         return content.withRules(Hook.MARKING.chain(), _ -> "continue")
                 .withRules(Hook.POSTROUTING.chain(), rule -> rule.replace(SET_MARK, ""));

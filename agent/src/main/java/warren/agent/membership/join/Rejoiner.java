@@ -287,7 +287,8 @@ public final class Rejoiner {
     }
 
     private boolean isAdmin(IdentityKey node) {
-        return WorkerPolicy.isAdmin(node, gossip.view().members().stream().map(Member::record));
+        return gossip.view().members().stream()
+                .anyMatch(it -> WorkerPolicy.isAdmin(node, it.record()));
     }
 
     /// Finds out whether the agent that rejected all secrets is a member, and which epoch it has.

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import warren.agent.base.store.TestNodes;
 import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.machine.kernel.ByteCounts;
+import warren.agent.membership.map.TestMaps;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.Endpoint;
@@ -63,12 +63,7 @@ class PathTrafficTest {
 
     private static List<PeerSummary> peer(SelectedPath path, long bytes) {
         NodeRecord record = TestNodes.node("b", 2).own();
-        Member member =
-                new Member(
-                        record,
-                        NodeAddress.of(TestNodes.CLUSTER, record.id()),
-                        MemberState.ALIVE,
-                        0);
+        Member member = TestMaps.member(record, MemberState.ALIVE);
         PeerState state =
                 new PeerState(
                         record.content().wireguardKey(),

@@ -11,11 +11,11 @@ import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.TestNodes;
 import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.node.Claim;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
@@ -104,6 +104,6 @@ final class AddressShortageTest {
                         node.own().content().withClaims(claims),
                         node.identity(),
                         TestNodes.CLUSTER);
-        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+        return TestMaps.member(record, state);
     }
 }

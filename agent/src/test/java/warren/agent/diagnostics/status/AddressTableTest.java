@@ -13,6 +13,7 @@ import warren.agent.base.store.TestNodes;
 import warren.agent.machine.container.AddressUse;
 import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
@@ -137,7 +138,7 @@ class AddressTableTest {
     }
 
     private static Member member(NodeRecord record, MemberState state) {
-        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+        return TestMaps.member(record, state);
     }
 
     private static Claim claim(String prefix, long lamport) {

@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.TestNodes;
+import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.websocket.EntryFailure;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.control.Diagnosis;
@@ -42,7 +42,7 @@ class HealthReportTest {
 
     private static Member member(int number, MemberState state) {
         NodeRecord record = TestNodes.node("n" + number, 20 + number).own();
-        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+        return TestMaps.member(record, state);
     }
 
     private static Stream<String> words(String text) {

@@ -8,10 +8,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.TestNodes;
+import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.control.Diagnosis;
@@ -46,13 +46,7 @@ class TrustMismatchesTest {
     private static MembersView view(NodeRecord own, NodeRecord... others) {
         List<Member> members =
                 Stream.of(others)
-                        .map(
-                                record ->
-                                        new Member(
-                                                record,
-                                                NodeAddress.of(TestNodes.CLUSTER, record.id()),
-                                                MemberState.ALIVE,
-                                                0))
+                        .map(record -> TestMaps.member(record, MemberState.ALIVE))
                         .toList();
         return new MembersView(own, members);
     }

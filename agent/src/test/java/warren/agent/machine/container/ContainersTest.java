@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.StateDirectory;
 import warren.agent.base.store.TestNodes;
+import warren.agent.membership.map.TestMaps;
 import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
@@ -255,8 +255,7 @@ class ContainersTest {
                         node.own().content().withClaims(List.of(claims)),
                         node.identity(),
                         TestNodes.CLUSTER);
-        return new Member(
-                record, NodeAddress.of(TestNodes.CLUSTER, record.id()), MemberState.ALIVE, 0);
+        return TestMaps.member(record, MemberState.ALIVE);
     }
 
     private Containers restarted() throws IOException {

@@ -218,4 +218,19 @@ class NftRulesetTest {
         assertEquals(FULL.replaceAll(".*wr_conflicts.*\n", ""), text);
         assertTrue(text.contains("chain wr_conflict {\n\t\tcounter drop\n"), text);
     }
+
+    @Test
+    void theTableThatIsLoadedFirstOnlyRemovesMarks() {
+        TableContent content = Rulesets.FULL.content(Set.of(), HostFilters.BOTH, Map.of());
+        Pattern addsMark = Pattern.compile("meta mark set (?!(0|meta mark & 0x\\w+)$)");
+
+        assertTrue(content.replacement().lines().anyMatch(addsMark.asPredicate()));
+        assertEquals(
+                List.of(),
+                FailClosedRules.withoutMarks(content)
+                        .replacement()
+                        .lines()
+                        .filter(addsMark.asPredicate())
+                        .toList());
+    }
 }

@@ -9,11 +9,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.TestNodes;
+import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 
 class SharedAddressesTest {
@@ -26,7 +26,7 @@ class SharedAddressesTest {
                         node.own().content().withEndpoints(endpoints),
                         node.identity(),
                         TestNodes.CLUSTER);
-        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+        return TestMaps.member(record, state);
     }
 
     @ParameterizedTest

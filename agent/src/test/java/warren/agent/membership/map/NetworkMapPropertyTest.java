@@ -240,6 +240,6 @@ class NetworkMapPropertyTest {
     }
 
     private static Member member(NodeRecord record, MemberState state) {
-        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+        return TestMaps.member(record, state);
     }
 }

@@ -10,7 +10,6 @@ import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.TestNodes;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.paths.TunnelHealth;
 
@@ -42,8 +41,7 @@ class PresenceTest {
                         ephemeral ? Duration.ofMinutes(5) : null,
                         node.identity(),
                         TestNodes.CLUSTER);
-        Member member =
-                new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+        Member member = TestMaps.member(record, state);
 
         assertEquals(expected, Presence.of(member, carriesTraffic, tunnel));
     }

@@ -9,9 +9,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.TestNodes;
+import warren.agent.membership.map.TestMaps;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.control.RefusedException;
 
 class NodeLookupTest {
@@ -79,8 +79,7 @@ class NodeLookupTest {
 
     private static Member member(String name, int seed) {
         var record = TestNodes.node(name, seed).own();
-        return new Member(
-                record, NodeAddress.of(TestNodes.CLUSTER, record.id()), MemberState.ALIVE, 0);
+        return TestMaps.member(record, MemberState.ALIVE);
     }
 
     private static Member find(String wanted, MembersView view) throws RefusedException {

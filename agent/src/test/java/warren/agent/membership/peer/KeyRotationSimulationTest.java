@@ -27,13 +27,13 @@ import warren.agent.base.store.TestNodes;
 import warren.agent.machine.host.MemoryHost;
 import warren.agent.machine.host.MemoryNetwork;
 import warren.agent.membership.key.KeyRotation;
+import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.member.KeyPublisher;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -132,13 +132,7 @@ class KeyRotationSimulationTest {
             members.put(
                     record.id(),
                     shared.computeIfAbsent(
-                            record,
-                            _ ->
-                                    new Member(
-                                            record,
-                                            NodeAddress.of(TestNodes.CLUSTER, record.id()),
-                                            MemberState.ALIVE,
-                                            0)));
+                            record, _ -> TestMaps.member(record, MemberState.ALIVE)));
             changed = true;
         }
 

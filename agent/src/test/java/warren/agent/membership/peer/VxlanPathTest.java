@@ -22,11 +22,11 @@ import warren.agent.membership.map.LocalEndpoints;
 import warren.agent.membership.map.LocalState;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.membership.map.SharedSubnets;
+import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.node.HostPort;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -208,7 +208,7 @@ class VxlanPathTest {
         NodeContent content =
                 node.own().content().withEndpoints(endpoints(addresses)).withTrusted(trusted);
         NodeRecord record = NodeRecord.sign(content, node.identity(), TestNodes.CLUSTER);
-        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+        return TestMaps.member(record, state);
     }
 
     private static List<HostPort> endpoints(String... addresses) {

@@ -27,7 +27,6 @@ import warren.cluster.node.FastCurves;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
@@ -92,7 +91,7 @@ class NameTableTest {
     void ranksAReplicaByItsTunnelAndThenByItsAgent(
             MemberState state, TunnelHealth health, boolean localHealthy, int expected) {
         NodeRecord peer = node(2);
-        Member member = new Member(peer, NodeAddress.of(TestNodes.CLUSTER, peer.id()), state, 0);
+        Member member = TestMaps.member(peer, state);
         var path =
                 new PathSnapshot.Path(
                         new SelectedPath.Direct(List.of(), 1420),
@@ -147,7 +146,7 @@ class NameTableTest {
 
     private Member member(NodeRecord record) {
         MemberState state = MemberState.values()[random.nextInt(MemberState.values().length)];
-        return new Member(record, NodeAddress.of(TestNodes.CLUSTER, record.id()), state, 0);
+        return TestMaps.member(record, state);
     }
 
     private static NodeRecord node(int number) {

@@ -147,8 +147,7 @@ class ResolverTest implements Resolver.Directory {
 
     @Override
     public NameTable table() {
-        Member member =
-                new Member(peer, NodeAddress.of(TestNodes.CLUSTER, peer.id()), peerState, 0);
+        Member member = TestMaps.member(peer, peerState);
         LocalNames remote =
                 LocalNames.NONE.next(
                         TestNodes.DESCRIPTOR.network(),

@@ -36,9 +36,9 @@ import warren.agent.diagnostics.why.resolve.Connection;
 import warren.agent.diagnostics.why.resolve.Target;
 import warren.agent.machine.container.Ports;
 import warren.agent.machine.container.Readiness;
+import warren.agent.membership.map.TestMaps;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeRecord;
 import warren.control.Attempt;
 import warren.control.CheckLine;
@@ -90,12 +90,7 @@ class VerdictTest {
     private static Explanation explain(
             PathSide own, PathSide remote, String kind, boolean large, boolean answers) {
         NodeRecord record = TestNodes.node("b", 2).own();
-        Member b =
-                new Member(
-                        record,
-                        NodeAddress.of(TestNodes.CLUSTER, record.id()),
-                        MemberState.ALIVE,
-                        0);
+        Member b = TestMaps.member(record, MemberState.ALIVE);
         PeerEvidence peer =
                 new PeerEvidence(
                         new SilentPeer(b, Instant.EPOCH),
