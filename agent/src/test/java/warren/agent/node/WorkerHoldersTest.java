@@ -273,17 +273,17 @@ final class WorkerHoldersTest extends AdminAndWorker {
 
     @Test
     void aServiceMovesToAWorkerOnceTheAdminsContainerIsRemoved() throws IOException {
-        admin.up("shop-cache-1", true);
+        admin.up("store-cache-1", true);
         hosts.pass(3);
-        IpAddress moved = worker.up("shop-cache-1", true);
+        IpAddress moved = worker.up("store-cache-1", true);
         hosts.pass(5);
-        assertRefused("remove that container first", () -> worker.promote("shop-cache-1"));
+        assertRefused("remove that container first", () -> worker.promote("store-cache-1"));
 
-        admin.docker.remove("shop-cache-1");
+        admin.docker.remove("store-cache-1");
         hosts.pass(3);
-        worker.promote("shop-cache-1");
+        worker.promote("store-cache-1");
         hosts.pass(3);
-        admin.up("shop-cache-1", true);
+        admin.up("store-cache-1", true);
         hosts.pass(5);
 
         assertEquals(Set.of(moved), admin.resolve("cache"));
@@ -572,7 +572,7 @@ final class WorkerHoldersTest extends AdminAndWorker {
     @Test
     void promotingAWorkerExplainsHowToChangeItsRole() {
         for (DockerHost host : List.of(admin, worker)) {
-            assertRefused("to make vps an admin, evict it", () -> host.promote("vps"));
+            assertRefused("make the node vps an admin, evict it", () -> host.promote("vps"));
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.why.decide.Verdict;
 import warren.agent.diagnostics.why.decide.WhyReport;
 import warren.agent.diagnostics.why.observe.ConnectionProblems;
@@ -91,7 +92,7 @@ final class LocalSource {
             results = WhyReport.ofBothVersions(results, overIpv6);
         }
         parts.addAll(results);
-        parts.add(WhyReport.remarks(names.shared(service.baseName())));
+        parts.add(WhyReport.remarks(names.conflicts(service.baseName(), ProblemCode.NAME_SHARED)));
         IpAddress stable =
                 client == null || name == null ? null : names.stableAddress(client, name);
         if (stable != null && dns == null && results.stream().allMatch(WhyReport::isGood)) {

@@ -295,17 +295,19 @@ final class Arbiter {
         if (standing(slot) != Contest.Standing.LOCAL) {
             return claim.released();
         }
-        // Hides exactly the claims that exist now, whatever the clocks say.
+        // Hides the claims that exist now, whatever the admins' clocks say. A worker could use up
+        // the priorities, and no promotion would then exceed the release.
+        long now = clock.instant().getEpochSecond();
         return cluster.of(slot.name(), slot.network()).stream()
-                .filter(it -> it.isAdmin() && it.claim().isLive() && maySplit(name))
-                .map(it -> it.claim().priority())
+                .filter(it -> it.claim().isLive() && maySplit(name))
+                .map(it -> Math.min(it.claim().priority(), it.isAdmin() ? Long.MAX_VALUE : now))
                 .max(Long::compare)
                 .map(claim::releasedAt)
                 .orElseGet(claim::voided);
     }
 
-    /// Whether other nodes ignore a name that this worker's clients use. Clients use a listed
-    /// service, and not the container's own name beside it.
+    /// Whether other nodes ignore a name that this worker's clients may use. If `cache` is listed,
+    /// for example, clients are not expected to use its container's name `shop-cache-1`.
     boolean maySplit(OwnName name) {
         Slot slot = name.slot();
         return standing(slot) == Contest.Standing.LOCAL
@@ -320,7 +322,10 @@ final class Arbiter {
         }
         var released = entry(claim);
         Slot slot = name.slot();
-        return believed(contest(slot, cluster)).isBeaten(released)
+        Contest others = contest(slot, cluster);
+        boolean isLocal = released.standing() == Contest.Standing.LOCAL;
+        return (isLocal ? others.without(Contest.Standing.WORKER) : believed(others))
+                        .isBeaten(released)
                 || Stream.concat(
                                 cluster.of(slot.name(), slot.network()).stream(),
                                 cluster.ofForgotten(slot.name(), slot.network()).stream())
@@ -435,7 +440,7 @@ final class Arbiter {
     }
 
     /// Whether a set on this worker has a decided name that the worker's invitation lists.
-    boolean hasListedName(String set) {
+    private boolean hasListedName(String set) {
         return limits != null
                 && limits.names().stream()
                         .flatMap(it -> byName.getOrDefault(it, Set.of()).stream())

@@ -56,13 +56,13 @@ public record Contest(List<Entry> entries) {
                     || (byPriority == 0 && !claim.isInherited() && node.compareTo(other.node) < 0);
         }
 
-        /// Whether this is the release of a `LOCAL` claim, and an admin's claim is no newer. The
-        /// admin never hears of the release, but recreating the worker's container must not send
-        /// its clients to other data.
+        /// Whether this entry releases a `LOCAL` claim, and `other` is another node's claim that is
+        /// no newer. That node never hears of the release, but recreating the worker's container
+        /// must not send the worker's clients to other data.
         boolean hides(Entry other) {
             return standing == Standing.LOCAL
                     && !claim.isLive()
-                    && other.isAdmin()
+                    && other.standing != Standing.LOCAL
                     && claim.priority() >= other.claim.priority();
         }
 

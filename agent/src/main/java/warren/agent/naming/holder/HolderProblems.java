@@ -150,9 +150,9 @@ public final class HolderProblems {
                 .because(
                         "this worker's invitation does not list the name, so this node's clients and those on other nodes reach different data")
                 .fix(
-                        "remove or rename the container that has the wrong data. If that is "
+                        "remove or rename the container that has the wrong data. After removing "
                                 + container
-                                + ", then run `warren promote` for the other container on its node")
+                                + ", run `warren promote` for the other container on its node")
                 .fix(replicas());
     }
 
@@ -161,13 +161,19 @@ public final class HolderProblems {
             String container, Set<String> names, List<String> others) {
         String where = NameList.of(others, SHOWN);
         return ProblemCode.NAME_WITHHELD
-                .of("this node's clients do not reach %s on %s".formatted(text(names), where))
+                .of(
+                        "the former clients of %s get no address for %s"
+                                .formatted(container, text(names)))
                 .because(
-                        "they used the data of %s on this node, until that container was removed or renamed"
-                                .formatted(container))
-                .fix("if they need that data, create " + container + " again")
+                        "%s was removed or renamed, and the container on %s keeps other data"
+                                .formatted(container, where))
                 .fix(
-                        "to send them to the other data, promote its container on " + where,
+                        "if they need the data of %s, create that container again"
+                                .formatted(container))
+                .fix(
+                        "to send them to the other data, promote its container on "
+                                + where
+                                + ", even if it already holds the name there",
                         promote(names.iterator().next()));
     }
 
@@ -188,13 +194,11 @@ public final class HolderProblems {
                                         "this worker", "that name in `--names`"));
     }
 
-    static Diagnosis heldForOtherClients(String container, String name) {
+    static Diagnosis heldForOtherClients(String name) {
         return Diagnosis.of("a container on a worker holds the name " + name + " for other clients")
                 .because(ONE_HOLDER + ", so those clients would lose their data")
                 .fix("give one of the two services another name")
-                .fix(
-                        "to replace that container for all clients, add `--all-clients`",
-                        promote(container) + " --all-clients");
+                .fix("to replace that container for all clients, add `--all-clients`");
     }
 
     public static Diagnosis heldByAdmin(String name, String admin, String adminId) {
@@ -274,15 +278,11 @@ public final class HolderProblems {
     }
 
     /// In Docker Swarm, `promote` turns a worker into a manager.
-    public static Diagnosis notForNodes(String worker) {
-        return Diagnosis.of(
-                        worker
-                                + " is a node, and `warren promote` only moves the name of a container")
-                .fix(
-                        "to make %s an admin, %s"
-                                .formatted(
-                                        worker,
-                                        WorkerRights.howToChange("it", "plain `warren invite`")));
+    public static Diagnosis notForNodes(Diagnosis nothingToPromote, String worker) {
+        return nothingToPromote.fix(
+                "the command does not change roles. If you want to make the node %s an admin, %s"
+                        .formatted(
+                                worker, WorkerRights.howToChange("it", "plain `warren invite`")));
     }
 
     private static String replicas() {

@@ -234,22 +234,16 @@ public final class NameHolders {
                         false);
     }
 
-    /// The standing of a name's whole set, which is `LOCAL` only if a worker's invitation lists
-    /// none
-    /// of the set's names.
+    /// The standing for a promotion. An unlisted name that cannot [split][Arbiter#maySplit] follows
+    /// the listed names of its set.
     public Contest.Standing standing(OwnName name) {
-        return isUnlisted(name) && arbiter.hasListedName(name.slot().set())
+        return isUnlisted(name) && !arbiter.maySplit(name)
                 ? Contest.Standing.WORKER
                 : arbiter.standing(name.slot());
     }
 
-    /// See [Arbiter#maySplit].
-    public boolean maySplit(OwnName name) {
-        return arbiter.maySplit(name);
-    }
-
-    /// For each name of a removed set, the admins whose claims it [hides][Contest.Entry#hides].
-    public Map<OwnName, List<NodeId>> hiddenAdmins(ClusterClaims cluster) {
+    /// For each name of a removed set, the nodes whose claims it [hides][Contest.Entry#hides].
+    public Map<OwnName, List<NodeId>> hiddenHolders(ClusterClaims cluster) {
         Map<OwnName, List<NodeId>> all = new LinkedHashMap<>();
         for (OwnName name : arbiter.names()) {
             NameClaim claim = name.claim();
@@ -258,7 +252,9 @@ public final class NameHolders {
             }
             Contest.Entry release = arbiter.entry(claim);
             for (Contest.Entry other : arbiter.contest(name.slot(), cluster).holders()) {
-                if (release.hides(other) && release.competesWith(other)) {
+                boolean isConfined =
+                        release.confines(other) && other.claim().kind() == NameClaim.Kind.ALL;
+                if (isConfined || (release.hides(other) && release.competesWith(other))) {
                     all.computeIfAbsent(name, _ -> new ArrayList<>()).add(other.node());
                 }
             }

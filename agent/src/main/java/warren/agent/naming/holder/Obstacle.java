@@ -10,8 +10,8 @@ import warren.agent.machine.container.ServiceId;
 public enum Obstacle {
     NONE,
 
-    /// A container on a worker holds the name for clients that it would keep if it ran on an admin.
-    /// `--all-clients` overrides this obstacle.
+    /// A worker's container of another project holds the name, and its clients would lose their
+    /// data. `--all-clients` overrides this obstacle.
     OTHER_CLIENTS,
 
     /// The set is on a worker, and a container on an admin holds the name.

@@ -49,8 +49,7 @@ public record Succession(
                 && rivals.stream()
                         .map(it -> Obstacle.of(it, Contest.Standing.ADMIN, scope, staysInProject))
                         .anyMatch(Obstacle.OTHER_CLIENTS::equals)) {
-            throw HolderProblems.heldForOtherClients(name.container(), name.slot().name())
-                    .refusal();
+            throw HolderProblems.heldForOtherClients(name.slot().name()).refusal();
         }
         if (!request.allClients()
                 && (held == null
@@ -172,7 +171,8 @@ public record Succession(
                         && NameClaim.isNameOf(claim.key(), claim.scope()));
     }
 
-    /// Whether any client gets another answer afterwards.
+    /// Whether any client gets another answer afterwards, as far as this node can know. See
+    /// [Contest.Entry#hides] for the exception.
     public boolean isChange() {
         NameClaim held = name.claim();
         return held == null

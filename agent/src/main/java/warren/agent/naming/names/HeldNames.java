@@ -56,12 +56,12 @@ final class HeldNames {
         return conflicts.stream().map(NameConflicts.Conflict::problem).toList();
     }
 
-    /// Those of the [#conflicts] in which one name leads to several sets of data. Thread-safe.
-    List<Diagnosis> shared(String name) {
+    /// The same for one name and one kind of problem. Thread-safe.
+    List<Diagnosis> conflicts(String name, ProblemCode code) {
         return conflicts.stream()
                 .filter(it -> it.names().contains(name))
                 .map(NameConflicts.Conflict::problem)
-                .filter(ProblemCode.NAME_SHARED::matches)
+                .filter(code::matches)
                 .toList();
     }
 

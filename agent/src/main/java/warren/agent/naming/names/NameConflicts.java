@@ -83,7 +83,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
             if (holders.isUndecidedBetweenProjects(own, claims)) {
                 add(undecided, own.container(), name);
             }
-            if (holders.maySplit(own)) {
+            if (holders.standing(own) == Contest.Standing.LOCAL) {
                 List<String> nodes =
                         holders.rivals(own, claims).stream()
                                 .filter(it -> it.standing() != Contest.Standing.LOCAL)
@@ -118,14 +118,18 @@ record NameConflicts(NameTable table, NetworkMap map) {
             }
         }
         Map<Shared, Set<String>> hidden = new LinkedHashMap<>();
-        holders.hiddenAdmins(claims)
+        holders.hiddenHolders(claims)
                 .forEach(
-                        (own, admins) ->
+                        (own, nodes) ->
                                 add(
                                         hidden,
                                         new Shared(
                                                 own.container(),
-                                                admins.stream().map(this::name).sorted().toList(),
+                                                nodes.stream()
+                                                        .map(this::name)
+                                                        .distinct()
+                                                        .sorted()
+                                                        .toList(),
                                                 false),
                                         own.slot().name()));
         return Stream.of(
@@ -194,7 +198,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
                 continue;
             }
             int network = map.cluster().network().around(each.address()).number();
-            Contest.Standing standing = standing(each);
+            Contest.Standing standing = standing(each, name);
             boolean isOnWorker = standing != Contest.Standing.ADMIN;
             Contest contest = table.contest(name, network);
             List<Contest.Entry> rivals = contest.rivals(service);
@@ -242,16 +246,14 @@ record NameConflicts(NameTable table, NetworkMap map) {
     }
 
     Diagnosis nothingToPromote(String wanted) {
-        if (Stream.concat(Stream.of(map.own()), map.peers().stream().map(Member::record))
-                .anyMatch(it -> it.isWorker() && it.name().equalsIgnoreCase(wanted))) {
-            return HolderProblems.notForNodes(wanted);
-        }
+        String name = NamedAddress.ofTitle(wanted);
         List<String> nodes =
-                table.withheld(NamedAddress.ofTitle(wanted), _ -> true).stream()
-                        .map(this::nodeOf)
-                        .distinct()
-                        .toList();
-        return HolderProblems.nothingToPromote(wanted, nodes);
+                table.withheld(name, _ -> true).stream().map(this::nodeOf).distinct().toList();
+        boolean isWorker =
+                Stream.concat(Stream.of(map.own()), map.peers().stream().map(Member::record))
+                        .anyMatch(it -> it.isWorker() && it.name().equalsIgnoreCase(wanted));
+        Diagnosis problem = HolderProblems.nothingToPromote(wanted, nodes);
+        return isWorker && nodes.isEmpty() ? HolderProblems.notForNodes(problem, wanted) : problem;
     }
 
     private HolderProblems.@Nullable Holder holder(
@@ -276,7 +278,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
     }
 
     /// Like [NameHolders#standing], for a container on any node.
-    private Contest.Standing standing(PublishedContainer container) {
+    private Contest.Standing standing(PublishedContainer container, String name) {
         if (!isLocal(container)) {
             return Contest.Standing.ofOther(map.isOtherWorker(map.owner(container.address())));
         }
@@ -284,7 +286,10 @@ record NameConflicts(NameTable table, NetworkMap map) {
         if (limits == null) {
             return Contest.Standing.ADMIN;
         }
-        return limits.names().stream().map(NameEncoding::key).anyMatch(container::has)
+        boolean followsListed =
+                name.equalsIgnoreCase(title(container))
+                        && limits.names().stream().map(NameEncoding::key).anyMatch(container::has);
+        return limits.names().contains(name) || followsListed
                 ? Contest.Standing.WORKER
                 : Contest.Standing.LOCAL;
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.device.Device;
@@ -107,9 +108,9 @@ public final class NamePublisher implements Feature {
         }
     }
 
-    /// See [HeldNames#shared].
-    List<Diagnosis> shared(String name) {
-        return held.shared(name);
+    /// See [HeldNames#conflicts(String, ProblemCode)].
+    List<Diagnosis> conflicts(String name, ProblemCode code) {
+        return held.conflicts(name, code);
     }
 
     /// See [HeldNames#isWaiting].

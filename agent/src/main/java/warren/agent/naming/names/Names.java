@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.Settings;
 import warren.agent.base.problem.CheckResult;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.container.ServiceId;
@@ -230,9 +231,9 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
                 .withheld(NamedAddress.ofTitle(name), client, publisher.isWaiting());
     }
 
-    /// The problems of this node's containers that share a name with other data.
-    public List<Diagnosis> shared(String name) {
-        return publisher.shared(NamedAddress.ofTitle(name));
+    /// The problems of one kind that this node's sets of data have with a name.
+    public List<Diagnosis> conflicts(String name, ProblemCode code) {
+        return publisher.conflicts(NamedAddress.ofTitle(name), code);
     }
 
     /// Sends a real DNS query from inside a container. Blocks.

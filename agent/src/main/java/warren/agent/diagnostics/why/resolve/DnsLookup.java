@@ -4,6 +4,7 @@ package warren.agent.diagnostics.why.resolve;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.names.NameView;
@@ -69,6 +70,10 @@ record DnsLookup(Names names, TargetResolver targets, ConnectionPlanner planner)
                                     + " on all nodes")
                     .fix(
                             "if both are replicas of one service that stores no data, give the projects the same name");
+        }
+        List<Diagnosis> removed = names.conflicts(base, ProblemCode.NAME_WITHHELD);
+        if (!removed.isEmpty()) {
+            return removed.getFirst();
         }
         String hidden = titles(view.hidden(name), name);
         return Diagnosis.of(
