@@ -14,6 +14,8 @@ import warren.net.Endpoint;
 /// Such an endpoint still answers probes, and each trial that fails interrupts traffic. One filter
 /// usually affects all of a peer's endpoints, so they share one backoff. While
 /// [FilterWatch] sees the filter on an endpoint, that endpoint gets no trial at all.
+///
+/// Failures are not saved, so a restarted agent retries each path once.
 final class FailedEndpoints {
     private static final class Failure {
         private final FilterEvidence evidence = new FilterEvidence();

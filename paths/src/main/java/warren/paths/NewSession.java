@@ -5,6 +5,10 @@ import warren.net.PeerState;
 
 /// When a change of a peer's endpoint also starts a new session. Each constant includes the cases
 /// of the constants before it.
+///
+/// A new session discards the packets that were queued for the previous handshake. A move from a
+/// working path to a better one loses no packets in the userspace tunnel. Kernel WireGuard needs a
+/// new session for that move, and loses a round trip or two of traffic.
 public enum NewSession {
     /// Only if the tunnel would roam back on packets of the old session.
     IF_NEEDED,

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Usually the first large echo request is answered, which ends the check. Otherwise each round
 /// adds a small request and a probe outside the tunnel, whose replies show what kind of fault it
 /// is.
+///
+/// Replies in under 40% of the rounds count as heavy loss. Once heavy loss is suspected, probes
+/// must be answered in 80% of the rounds.
 final class TunnelCheck {
     /// The largest packet that the tunnel carries over the smallest supported path MTU.
     static final int USEFUL_SIZE = TunnelMtu.MIN - TunnelMtu.OVERHEAD;

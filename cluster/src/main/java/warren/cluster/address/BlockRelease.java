@@ -13,6 +13,9 @@ import warren.net.IpPrefix;
 /// Gives up the blocks, or parts of blocks, that this node does not need. No container uses the
 /// released addresses, so it does not matter which node claims them next, or has already claimed
 /// them. Confined like its [AddressPlan].
+///
+/// In a crowded /24, a node can be left with up to seven unused addresses in its last block, or
+/// more if stopped containers have left gaps. Dead nodes release nothing.
 final class BlockRelease {
     private final OverlayNetwork network;
     private final OwnClaims claims;

@@ -14,6 +14,10 @@ import warren.net.IpPrefix;
 /// Decides the size and position of this node's blocks in an isolated network. Such a network is
 /// small, and may have to serve two nodes with many containers or hundreds of nodes with one each,
 /// so the size follows the number of nodes and this node's demand. See ADR 0019. Immutable.
+///
+/// Filling a /24 takes about 20 claims on one node, or up to 15 on each of two nodes. In a cluster
+/// of more than 64 nodes, a node needs three claims for three containers on a network, and five
+/// claims for fifteen.
 final class IsolatedSpace {
     private final ContainerNetwork network;
     private final NodeId self;

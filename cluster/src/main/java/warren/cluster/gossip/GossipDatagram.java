@@ -30,6 +30,27 @@ import warren.cluster.node.WireWriter;
 /// |                       MAC (16 bytes) …                        |
 /// +---------------------------------------------------------------+
 /// ```
+///
+/// The bodies, by type:
+///
+/// ```
+/// 1  PING             updates
+/// 2  ACK              updates; echoes the ping number
+/// 3  PING_REQUEST     node ID (10), updates
+/// 4  GOSSIP           updates
+/// 5  SYNC_ROOT        member hash (8), name hash (8)
+/// 6  SYNC_BUCKETS     256 hashes (4 each)
+/// 7  SYNC_ENTRIES     repeated: bucket (1), count (1), entries
+/// 8  SYNC_WANT        node IDs
+/// 9  NAME_BUCKETS     256 hashes (4 each)
+/// 10 NAME_OFFERS      updates of kind 4
+/// 11 NAME_WANT        repeated: node ID, page (1)
+/// 12 NAME_PUSH        updates of kinds 2 and 5
+/// 13 NETWORK_DIGEST   reply (1), 16 hashes (4 each)
+/// 14 NETWORK_ENTRIES  network entries, see NetworkCodec
+///
+/// entry: node ID, sequence (8), record hash (4), state (1), incarnation (2)
+/// ```
 sealed interface GossipDatagram {
     /// The fields common to all datagrams are in the [Header].
     record Ping(List<GossipUpdate> updates) implements GossipDatagram {}

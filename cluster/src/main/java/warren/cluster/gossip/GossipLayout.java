@@ -3,9 +3,8 @@ package warren.cluster.gossip;
 
 import warren.cluster.node.NodeId;
 
-/// The constants of the gossip protocol. `docs/internals/protocols.md` shows the datagram layouts
-/// and gives the reason for every constant. The type codes of messages and updates are part of the
-/// protocol: append only.
+/// The constants of the gossip protocol. [GossipDatagram] shows the datagram layouts. The type
+/// codes of messages and updates are part of the protocol: append only.
 final class GossipLayout {
     // Specification
 
@@ -67,7 +66,10 @@ final class GossipLayout {
     static final long SECOND = 1000 * MILLISECOND;
 
     static final long PROBE_INTERVAL = SECOND;
+
+    /// Allows several round trips on a poor WAN.
     static final long DIRECT_TIMEOUT = 500 * MILLISECOND;
+
     /// A ring peer pings us once per round of its probes. If its ping is this much overdue, we
     /// probe the peer out of turn.
     static final long OVERDUE = SECOND;
@@ -75,18 +77,25 @@ final class GossipLayout {
     static final long PROBE_TIMEOUT = SECOND;
 
     /// An ACK that takes longer than this is ignored for the peer's allowance, which bounds how
-    /// late the crash of a slow peer is noticed.
+    /// late the crash of a slow peer is noticed: by up to 32 s.
     static final long MAX_ROUND_TRIP = 8 * SECOND;
 
     /// How many pings are remembered so that their ACKs can be timed, even after the timeout.
     static final int TIMED_PINGS = 32;
 
+    /// At 5% loss, all three fail 0.6% of the time.
     static final int INDIRECT_PROBES = 3;
+
+    /// Few enough that every WireGuard session of the ring is used well before it expires.
     static final int RING_PEERS = 12;
+
+    /// The probe interval and timeout are multiplied by one plus the local health, so a struggling
+    /// node suspects others more slowly.
     static final int MAX_HEALTH = 8;
 
     /// The timeout of a fully confirmed suspicion, in a cluster of up to ten nodes. Each tenfold
-    /// increase in cluster size adds [#SUSPICION_STEP].
+    /// increase in cluster size adds [#SUSPICION_STEP]. It allows a refutation and a second
+    /// handshake.
     static final long SUSPICION_MIN = 4 * SECOND;
 
     static final long SUSPICION_STEP = SECOND;
@@ -100,19 +109,26 @@ final class GossipLayout {
     static final long GOSSIP_INTERVAL = 200 * MILLISECOND;
     static final long GOSSIP_DELAY = 20 * MILLISECOND;
     static final int GOSSIP_FANOUT = 3;
+
+    /// A rumour is sent this many times for each power of ten in the size of the cluster.
     static final int RETRANSMIT = 4;
+
+    /// With only four transmissions, one join in ten was missed.
     static final int RETRANSMIT_MIN = 8;
 
     /// The threshold for a rumour storm: more rumours than fit into a datagram.
     static final int STORM = 64;
 
     static final int STORM_RETRANSMIT = 6;
+
+    /// Caps the traffic of a storm at 44 KB/s. Anti-entropy repairs what a node then misses.
     static final int STORM_FANOUT = 8;
 
     /// When its incarnation exceeds this value, a node signs a new record, which resets the
     /// incarnation to 1.
     static final int HIGH_INCARNATION = MAX_INCARNATION / 2;
 
+    /// The least time between two such records, because peers can drive the incarnation up.
     static final long REPUBLISH_INTERVAL = SECOND;
 
     /// If another node sees this many nodes alive that are dead here, this node starts a roll call.
@@ -123,6 +139,7 @@ final class GossipLayout {
     /// views differ just as they do after a partition.
     static final long DEATH_HOLD_DOWN = 5 * SECOND;
 
+    /// A roll call costs 16 bytes per member.
     static final long ROLL_CALL_INTERVAL = 60 * SECOND;
 
     /// The most nodes from one join exchange that are spread as rumours. A longer list is taken to
@@ -142,13 +159,18 @@ final class GossipLayout {
     static final long SYNC_INTERVAL = 10 * SECOND;
     static final long RESYNC_DELAY = SECOND;
     static final int SYNC_DATAGRAMS = 16;
+
+    /// The burst size of the token buckets for sync datagrams and for pushes to one peer. They
+    /// bound amplification, and the traffic under churn.
     static final int BUDGET = 64;
+
     static final long BUDGET_INTERVAL = 50 * MILLISECOND;
 
     /// The burst size of the token bucket that limits signature verifications for one peer's
     /// updates. The bucket gains one token per [#VERIFICATION_INTERVAL].
     static final int VERIFICATIONS = 1024;
 
+    /// One peer can thus use at most 2.5% of a core.
     static final long VERIFICATION_INTERVAL = 20 * MILLISECOND;
 
     /// How many changes of its own names a node signs without delay.
@@ -176,7 +198,10 @@ final class GossipLayout {
     /// The most name pages stored for all nodes together: about 16 MiB.
     static final int MAX_PAGES = 16384;
 
+    /// The mean for up to 12 nodes. It grows with a larger cluster, whose total rate stays
+    /// constant.
     static final long DEAD_PROBE_INTERVAL = 5 * SECOND;
+
     static final long NOTIFY_INTERVAL = 500 * MILLISECOND;
     static final int MAX_RELAYS = 256;
 

@@ -21,6 +21,9 @@ import warren.cluster.node.WireWriter;
 /// ```
 ///
 /// `said by` is present only if the state is suspect.
+///
+/// The states are 1 alive, 2 suspect, 3 dead, 4 left and 5 forgotten. A varint has seven bits per
+/// byte, least significant first.
 sealed interface GossipUpdate {
     /// A claim about a node's state.
     ///

@@ -29,6 +29,11 @@ import warren.net.limit.TokenBucket;
 /// A <- B  NETWORK_DIGEST   marked as a reply, if any differ
 /// A -> B  NETWORK_ENTRIES  A's entries in those buckets
 /// ```
+///
+/// The agent catches up once after each start: before the CNI plugin decides that a name is not an
+/// isolated network, before a change of the rules, and at the end of a join. If no peer replies
+/// within 8 s, the agent uses its saved table. A node that has never saved a table refuses the
+/// container.
 final class NetworkExchange {
     /// How many peers a node that catches up asks at a time. Some may be down.
     private static final int CATCH_UP_PEERS = 3;

@@ -10,6 +10,8 @@ import java.util.stream.IntStream;
 /// circle of all ids. The choice is mutual if two nodes agree on who is present. It rarely changes,
 /// so the WireGuard sessions to these peers stay established. The distances grow geometrically, so
 /// a rumour crosses the circle in few steps.
+///
+/// The broadcast tree over the ring takes one hop with up to 13 nodes, and at most eight with 1000.
 final class Ring {
     private Ring() {}
 

@@ -2,7 +2,7 @@
 
 /// Membership, failure detection, and the dissemination of records, states and new secrets: SWIM
 /// with a ring, rumours and anti-entropy. [warren.cluster.gossip.Gossip] is the entry point;
-/// `docs/internals/protocols.md` has the layouts and the reason for each constant.
+/// `docs/internals/protocols.md` describes the protocol.
 @NullMarked
 package warren.cluster.gossip;
 

@@ -20,7 +20,16 @@ import warren.cluster.node.WireWriter;
 import warren.net.WebSocketUrl;
 
 /// A credential that its issuer exchanges for the cluster secret. The issuer alone tracks its
-/// expiry and uses. Immutable; `docs/internals/protocols.md` has the format.
+/// expiry and uses. Immutable. The text is a prefix, and these bytes in unpadded base64url:
+///
+/// ```
+/// cluster ID (5) | issuer's identity (32) | ID (8) | key (32) | 1 to 16 seeds | checksum (4)
+/// ```
+///
+/// An entry point's URL precedes the seeds, with a length (1). In a cluster with workers, the seeds
+/// include up to six addresses of public workers and two DNS names at which the issuer has reached
+/// a member, and the holder begins each connection with FORWARD. The checksum only detects copying
+/// errors.
 public final class Invitation {
     /// Releases without invitations report this prefix as a token from another version.
     private static final String PREFIX = "warren2.";

@@ -28,6 +28,22 @@ import warren.net.IpPrefix;
 
 /// The sealed messages of a join. The sender holds the cluster secret but that does not make the
 /// content trustworthy: the caller checks signatures.
+///
+/// Each message starts with its kind (1). PRESENT and WELCOME consist of fields, each with a tag
+/// (1), a length (2) and a value.
+///
+/// ```
+/// 1 PRESENT    1: record; 2: proof; 7: a newer record of the responder, optional
+/// 2 WELCOME    1: record; 2: proof; 3: cluster ID, epoch (4), CIDR (4 + 1); 4: cluster name;
+///              5: secrets with their rotations, newest first; 6: empty, if the overlay is flat;
+///              8: a secret file's lifetime (4) and age (4), optional;
+///              9: for a worker, instead of 5: worker secrets, each followed by its tag (4);
+///              10: the ID of the worker that has forwarded the exchange, optional
+/// 3 NODES      repeated: state (1), incarnation (4), length (2), record
+/// 4 END
+/// 5 DENIED     reason (1), argument (8); for a worker also identity (32), proof (64)
+/// 6 EVICTIONS  repeated: node ID, length (1), name, author's ID
+/// ```
 @SuppressWarnings("ArrayRecordComponent") // messages are destructured, never compared
 public sealed interface JoinMessage {
     /// From the initiator: its record, and the proof over the handshake hash.

@@ -27,6 +27,10 @@ import warren.cluster.node.NodeId;
 
 /// The named networks of a cluster and the networks' access rules: a last-writer-wins map that any
 /// member may write. Immutable.
+///
+/// A node overwrites any reservation of subnets that another member made in its name. It ignores
+/// versions above the `CounterCeiling`. If a member writes the highest accepted version, nodes with
+/// a slower clock see changes to that entry only once their clock has caught up.
 public final class NetworkTable {
     /// The name of the default network.
     public static final String DEFAULT_NAME = "warren";

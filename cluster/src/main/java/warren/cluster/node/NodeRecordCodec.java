@@ -36,6 +36,9 @@ import warren.wireguard.X25519;
 ///
 /// Tags are part of the protocol: append only. A reader skips unknown tags, so a new field needs no
 /// new version. The version changes only if old readers would misunderstand the record.
+///
+/// Fields 23 to 28 are optional. A worker signs its record under the label
+/// `warren worker record 1`, so version 0.3.0 rejects the record.
 public final class NodeRecordCodec {
     private static final int VERSION = 2;
 

@@ -14,6 +14,9 @@ import warren.tunnel.uapi.UapiValue;
 
 /// All who may use the relay, to be found by key and by endpoint without allocating. Immutable, but
 /// for what the loop keeps in each [Member].
+///
+/// No endpoint may be that of another relay. While the agent is stopped, the file does not change,
+/// so the relay keeps forwarding the packets of an evicted node, which the recipients drop.
 final class Members {
     /// Every initiation may cost a hash for each.
     static final int MAX = 4096;
