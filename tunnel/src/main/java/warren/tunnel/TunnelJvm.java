@@ -5,6 +5,12 @@ import java.util.List;
 
 /// The JVM flags of a tunnel process: a small process that never grows. The launcher passes them to
 /// `warren wireguard`, and a process that daemonises passes them to its child.
+///
+/// The tunnel keeps C2, because native calls allocate without it. Its own AOT cache, one native
+/// call shape (`CFunction`) and avoiding the JDK's log formatter cut the CPU time of startup to a
+/// third. The flags against on-stack replacement and inlining halve C2's work under the first
+/// traffic. Sealing and sending have one call site each, because inlining them twice takes a
+/// quarter of C2's time.
 public final class TunnelJvm {
     /// - `UseSerialGC`: no collector threads; only the control plane allocates, and little.
     /// - `Xms8m`, `Xmx64m`: a thousand peers need a few megabytes; packets live outside the heap.

@@ -11,6 +11,10 @@ import warren.linux.tun.Tun;
 /// and the opposite direction. With few processors, one thread for each direction with large
 /// batches uses them best; with one or two, a single thread serves both directions, see
 /// [SharedLoop].
+///
+/// Lanes share a session's counter. If one lane is preempted while the others send more than 8128
+/// packets, its counters fall behind the receiver's replay window. The receiver then drops that
+/// lane's batch, which has at most 128 packets.
 public final class Queues {
     private static final System.Logger LOG = System.getLogger(Queues.class.getName());
 

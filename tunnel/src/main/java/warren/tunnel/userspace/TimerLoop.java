@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
 /// Runs the tunnel's timers: handshakes, retries, keepalives and expiry. Wakes at the next
 /// deadline, and every second for deadlines that the packet loops have set since, and for a change
 /// of the interface that the kernel did not report. One platform thread.
+///
+/// Once a second is often enough, because a packet never sets a deadline less than five seconds
+/// ahead.
 record TimerLoop(InterfaceControl control, Shutdown shutdown, LongSupplier nanoClock) {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -31,6 +31,13 @@ import warren.wireguard.WireguardInterface;
 /// | `wg0-timer` | nothing; works under the control lock  |
 /// | `wg0-link`  | the rtnetlink monitor                  |
 /// | virtual     | one UAPI connection each               |
+///
+/// Threads other than the packet loops use the first lane when they seal a packet.
+///
+/// The lock of `InterfaceControl` is the outermost. The locks that `WireguardInterface` lists
+/// follow, with that of `StoredTimestamps` between `PeerHandshake` and `KeypairSlots`. The netlink
+/// socket of `TunnelRoutes` is the innermost. `SendErrors`, `EventFd` and `IpsecMb` have leaf
+/// locks, and a loop holds the read lock of `LaneSocket` for one system call.
 public final class UserspaceInterface implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(UserspaceInterface.class.getName());
 
