@@ -4,7 +4,11 @@
 # Runs all jobs of a test run within one CPU budget. Sourced by ./dev.
 #
 # As many jobs as there are cores may always run. Most system tests wait for timers, so further jobs start while the
-# cores are less than 85% busy. The longest jobs start first, according to durations.tsv.
+# cores are less than 85% busy. The longest jobs start first, according to durations.tsv. The budget exists because an
+# overloaded machine makes Warren's own timeouts expire.
+#
+# A job is the build, a linter, a guest, a system test class, or a module's other classes. To update durations.tsv, copy
+# target/test-results/durations.tsv after `./dev test --all`. Any class that you add to the file becomes a job of its own.
 
 root=${root:?}
 
