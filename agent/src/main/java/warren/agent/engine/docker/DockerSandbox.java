@@ -28,6 +28,9 @@ import warren.net.IpPrefix;
 ///
 /// Docker cannot be given the netmask. Docker refuses an address whose subnet overlaps one of the
 /// container's routes, and the default network's subnet contains the isolated subnets.
+///
+/// Before Docker 28, this races with the container's start, so the container may lack the subnet
+/// for its first milliseconds.
 final class DockerSandbox {
     private static final Logger LOG = System.getLogger(DockerSandbox.class.getName());
 

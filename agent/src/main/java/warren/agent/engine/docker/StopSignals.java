@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers which containers are stopping, which `docker inspect` does not show. Confined to the
 /// Docker loop.
+///
+/// Events do not reveal the options `--signal` and `--timeout` of `docker stop`, or the daemon's
+/// `default-stop-timeout`. So only the container's own `StopSettings` count.
 final class StopSignals {
     /// @param run the start time of the run that got the signal; null until the next inspection
     private record Sent(long nanos, @Nullable Instant run) {}

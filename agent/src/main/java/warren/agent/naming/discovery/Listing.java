@@ -22,6 +22,11 @@ import warren.control.text.NameHash;
 
 /// What the API shows at one moment. Immutable.
 ///
+/// Containers are replicas of each other if they have the same Compose project and service or,
+/// outside Compose, the same name. So are containers with the same shared labels, variables and
+/// image name. If a label names the Traefik service, their images, Compose names and labels for
+/// programs other than proxies may differ.
+///
 /// @param containers by ID
 /// @param unreachable those of the containers that are on a node that this node cannot reach
 record Listing(
