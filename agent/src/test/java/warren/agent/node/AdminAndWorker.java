@@ -51,7 +51,11 @@ abstract class AdminAndWorker {
 
     /// Publishes names as a modified agent would, and stops the real agent from correcting them.
     void forge(IpAddress address, String... names) throws IOException {
-        worker.agent
+        forge(worker, address, names);
+    }
+
+    void forge(DockerHost forger, IpAddress address, String... names) throws IOException {
+        forger.agent
                 .components()
                 .gossip
                 .names()
@@ -73,7 +77,7 @@ abstract class AdminAndWorker {
                         .gossip
                         .names()
                         .all()
-                        .get(worker.agent.saved().own().id())
+                        .get(forger.agent.saved().own().id())
                         .size());
     }
 
@@ -84,9 +88,13 @@ abstract class AdminAndWorker {
 
     /// Lets time pass without the worker's Docker, which would replace forged names.
     void passOnAdmins(int seconds) throws IOException {
+        passWithout(worker, seconds);
+    }
+
+    void passWithout(DockerHost forger, int seconds) throws IOException {
         for (int i = 0; i < seconds; i++) {
             for (DockerHost host : hosts.all) {
-                if (host != worker && host.isOn()) {
+                if (host != forger && host.isOn()) {
                     host.docker.pass(Duration.ofSeconds(1));
                 }
             }

@@ -108,20 +108,18 @@ final class UnlistedNameTest extends AdminAndWorker {
                         NameClaim.Kind.ALL,
                         1L << 34,
                         false);
-        DockerHost honest = worker;
-        worker = hostile;
-        forge(impostor, "db", claim.encode());
+        forge(hostile, impostor, "db", claim.encode());
 
-        honest.docker.remove(OWN);
-        passOnAdmins(3);
+        worker.docker.remove(OWN);
+        passWithout(hostile, 3);
         if (isPromoted) {
             admin.promote("db");
-            passOnAdmins(3);
+            passWithout(hostile, 3);
         }
 
         assertEquals(
                 isPromoted ? Set.of(admin.docker.address("shop-db-1")) : Set.of(),
-                honest.resolve(client, "db"));
+                worker.resolve(client, "db"));
     }
 
     @Test

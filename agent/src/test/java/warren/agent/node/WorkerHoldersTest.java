@@ -191,7 +191,10 @@ final class WorkerHoldersTest extends AdminAndWorker {
                 List.of(
                         worker.problems(ProblemCode.NAME_WITHHELD).toString(),
                         worker.why("shop-proxy-1", "db"))) {
-            assertTrue(advice.contains("withheld") && !advice.contains("warren promote"), advice);
+            assertTrue(
+                    advice.contains("which the invitation of the worker vps does not list"),
+                    advice);
+            assertFalse(advice.contains("warren promote"), advice);
         }
         assertRefused("does not list that name", () -> worker.promote(copy));
     }

@@ -295,23 +295,27 @@ final class Arbiter {
         if (standing(slot) != Contest.Standing.LOCAL) {
             return claim.released();
         }
+        if (promotionStanding(name) != Contest.Standing.LOCAL) {
+            return claim.voided(); // no client uses the name
+        }
         // Hides the claims that exist now, whatever the admins' clocks say. A worker could use up
         // the priorities, and no promotion would then exceed the release.
         long now = clock.instant().getEpochSecond();
         return cluster.of(slot.name(), slot.network()).stream()
-                .filter(it -> it.claim().isLive() && maySplit(name))
+                .filter(it -> it.claim().isLive())
                 .map(it -> Math.min(it.claim().priority(), it.isAdmin() ? Long.MAX_VALUE : now))
                 .max(Long::compare)
                 .map(claim::releasedAt)
                 .orElseGet(claim::voided);
     }
 
-    /// Whether other nodes ignore a name that this worker's clients may use. If `cache` is listed,
-    /// for example, clients are not expected to use its container's name `shop-cache-1`.
-    boolean maySplit(OwnName name) {
+    /// See [Contest.Standing#forPromotion].
+    Contest.Standing promotionStanding(OwnName name) {
         Slot slot = name.slot();
-        return standing(slot) == Contest.Standing.LOCAL
-                && !(slot.name().equalsIgnoreCase(name.container()) && hasListedName(slot.set()));
+        return standing(slot)
+                .forPromotion(
+                        slot.name().equalsIgnoreCase(name.container()),
+                        () -> hasListedName(slot.set()));
     }
 
     /// Whether no former holder is left that a released claim would have to stop.

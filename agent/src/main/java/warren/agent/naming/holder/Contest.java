@@ -3,6 +3,7 @@ package warren.agent.naming.holder;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,14 @@ public record Contest(List<Entry> entries) {
             }
             List<String> listed = limits.names().stream().map(NameClaim::key).toList();
             return key -> listed.contains(key) ? WORKER : LOCAL;
+        }
+
+        /// The standing for a promotion. A container's own unlisted name follows its listed names.
+        /// If `cache` is listed, for example, clients are not expected to use `shop-cache-1`.
+        ///
+        /// @param isTitle whether the name is the container's own
+        public Standing forPromotion(boolean isTitle, BooleanSupplier hasListedName) {
+            return this == LOCAL && isTitle && hasListedName.getAsBoolean() ? WORKER : this;
         }
 
         public static Standing ofOther(boolean isWorker) {

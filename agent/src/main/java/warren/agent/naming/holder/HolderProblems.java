@@ -44,7 +44,7 @@ public final class HolderProblems {
                 "if %s was started by mistake or is an unrelated database, remove or rename it"
                         .formatted(container);
         return switch (holder.obstacle) {
-            case NONE -> promotable(problem, container, node, holder);
+            case NONE -> promotable(problem, container, node, where, holder.isRunning);
             case OTHER_CLIENTS ->
                     problem.because(
                                     "a container on the worker %s holds the name for other clients, and %s"
@@ -77,9 +77,8 @@ public final class HolderProblems {
     }
 
     private static Diagnosis promotable(
-            Diagnosis problem, String container, String node, Holder holder) {
-        String where = NameList.all(holder.nodes);
-        if (!holder.isRunning) {
+            Diagnosis problem, String container, String node, String where, boolean isRunning) {
+        if (!isRunning) {
             return problem.because(
                             "a container on %s holds the name but is not running, and %s keeps other data"
                                     .formatted(where, container))

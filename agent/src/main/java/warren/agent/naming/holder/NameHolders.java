@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import warren.agent.base.store.RuntimeBackup;
@@ -234,12 +235,9 @@ public final class NameHolders {
                         false);
     }
 
-    /// The standing for a promotion. An unlisted name that cannot [split][Arbiter#maySplit] follows
-    /// the listed names of its set.
+    /// See [Contest.Standing#forPromotion].
     public Contest.Standing standing(OwnName name) {
-        return isUnlisted(name) && !arbiter.maySplit(name)
-                ? Contest.Standing.WORKER
-                : arbiter.standing(name.slot());
+        return arbiter.promotionStanding(name);
     }
 
     /// For each name of a removed set, the nodes whose claims it [hides][Contest.Entry#hides].
@@ -247,7 +245,7 @@ public final class NameHolders {
         Map<OwnName, List<NodeId>> all = new LinkedHashMap<>();
         for (OwnName name : arbiter.names()) {
             NameClaim claim = name.claim();
-            if (claim == null || claim.isLive()) {
+            if (claim == null || claim.isLive() || !isUnlisted(name)) {
                 continue;
             }
             Contest.Entry release = arbiter.entry(claim);
@@ -263,15 +261,19 @@ public final class NameHolders {
     }
 
     /// Whether this node is a worker whose invitation does not list the name.
-    public boolean isUnlisted(OwnName name) {
+    private boolean isUnlisted(OwnName name) {
         return arbiter.standing(name.slot()) == Contest.Standing.LOCAL;
     }
 
     /// What [#promote] would do.
     ///
     /// @param set the result of [#find]
+    /// @param nodeNames gives the name of a node, for a refusal
     public List<Succession> planPromotion(
-            List<OwnName> set, PromoteRequest request, ClusterClaims cluster)
+            List<OwnName> set,
+            PromoteRequest request,
+            ClusterClaims cluster,
+            Function<NodeId, String> nodeNames)
             throws RefusedException {
         String project = request.project();
         if (project != null && !cluster.hasProject(NamedAddress.ofTitle(project))) {
@@ -297,7 +299,43 @@ public final class NameHolders {
                 && !projects.contains(ServiceId.hash(NamedAddress.ofTitle(project)))) {
             throw HolderProblems.wrongProject(set.getFirst().container(), project).refusal();
         }
+        for (Succession step : steps) {
+            if (arbiter.standing(step.name().slot()) != Contest.Standing.ADMIN) {
+                checkOnWorker(step, cluster, nodeNames);
+            }
+        }
         return steps;
+    }
+
+    private void checkOnWorker(
+            Succession step, ClusterClaims cluster, Function<NodeId, String> nodeNames)
+            throws RefusedException {
+        Contest.Standing standing = standing(step.name());
+        boolean isUnlisted = isUnlisted(step.name());
+        if (isUnlisted && standing != Contest.Standing.LOCAL) {
+            return; // such as the container's own name beside its listed service
+        }
+        if (step.isSeparate() && !isUnlisted) {
+            throw RefusedException.of(
+                    "a name that a worker holds has one holder in all projects",
+                    "give the service another name, or use `--all-clients`");
+        }
+        // For a listed name, an admin's container in another project would win too.
+        List<Contest.Entry> rivals = new ArrayList<>(step.displaced());
+        if (!isUnlisted) {
+            rivals.addAll(rivals(step.name(), cluster));
+        }
+        String name = step.name().slot().name();
+        for (Contest.Entry rival : rivals) {
+            String node = nodeNames.apply(rival.node());
+            switch (Obstacle.of(rival, standing, step.scope(), false)) {
+                case UNLISTED -> throw HolderProblems.unlisted(name, node).refusal();
+                case HELD_BY_ADMIN ->
+                        throw HolderProblems.heldByAdmin(name, node, rival.node().toString())
+                                .refusal();
+                case NONE, OTHER_CLIENTS -> {} // the step has allowed for other clients
+            }
+        }
     }
 
     /// Whether a name that a set has had since the upgrade leads nowhere for clients outside the

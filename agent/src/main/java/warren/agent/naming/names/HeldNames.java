@@ -2,7 +2,6 @@
 package warren.agent.naming.names;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,16 +13,12 @@ import warren.agent.machine.container.EngineContents;
 import warren.agent.membership.feature.NodeCore;
 import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.member.NameReplica;
-import warren.agent.naming.holder.Contest;
-import warren.agent.naming.holder.HolderProblems;
 import warren.agent.naming.holder.NameHolders;
-import warren.agent.naming.holder.Obstacle;
 import warren.agent.naming.holder.OwnName;
 import warren.agent.naming.holder.Succession;
 import warren.control.Diagnosis;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
-import warren.control.RefusedException;
 import warren.net.IpAddress;
 
 /// Connects this node's [NameHolders] with the cluster: shows them the other nodes' claims, reports
@@ -123,43 +118,9 @@ final class HeldNames {
         if (set.isEmpty()) {
             throw report.nothingToPromote(wanted).refusal();
         }
-        List<Succession> steps = holders.planPromotion(set, request, claims);
-        if (map.get().own().isWorker()) {
-            for (Succession step : steps) {
-                checkOnWorker(step, claims);
-            }
-        }
+        List<Succession> steps = holders.planPromotion(set, request, claims, map.get()::name);
         Promotion result = report.promotion(steps, set.stream().anyMatch(holders::isRunning));
         holders.promote(steps, claims);
         return result;
-    }
-
-    private void checkOnWorker(Succession step, KnownClaims claims) throws RefusedException {
-        Contest.Standing standing = holders.standing(step.name());
-        boolean isUnlisted = holders.isUnlisted(step.name());
-        if (isUnlisted && standing != Contest.Standing.LOCAL) {
-            return; // such as the container's own name beside its listed service
-        }
-        if (step.isSeparate() && !isUnlisted) {
-            throw RefusedException.of(
-                    "a name that a worker holds has one holder in all projects",
-                    "give the service another name, or use `--all-clients`");
-        }
-        // For a listed name, an admin's container in another project would win too.
-        List<Contest.Entry> rivals = new ArrayList<>(step.displaced());
-        if (!isUnlisted) {
-            rivals.addAll(holders.rivals(step.name(), claims));
-        }
-        String name = step.name().slot().name();
-        for (Contest.Entry rival : rivals) {
-            String node = map.get().name(rival.node());
-            switch (Obstacle.of(rival, standing, step.scope(), false)) {
-                case UNLISTED -> throw HolderProblems.unlisted(name, node).refusal();
-                case HELD_BY_ADMIN ->
-                        throw HolderProblems.heldByAdmin(name, node, rival.node().toString())
-                                .refusal();
-                case NONE, OTHER_CLIENTS -> {} // the step has allowed for other clients
-            }
-        }
     }
 }

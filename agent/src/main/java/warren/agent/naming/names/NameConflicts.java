@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,133 +36,134 @@ record NameConflicts(NameTable table, NetworkMap map) {
 
     /// The conflicts in which one of this node's sets takes part.
     List<Conflict> of(NameHolders holders, ClusterClaims claims) {
-        Map<Withheld, Set<String>> withheld = new LinkedHashMap<>();
-        Map<Shared, Set<String>> shared = new LinkedHashMap<>();
-        Map<Shared, Set<String>> unlisted = new LinkedHashMap<>();
-        Map<String, Set<String>> undecided = new LinkedHashMap<>();
-        for (OwnName own : holders.names()) {
-            String name = own.slot().name();
-            int network = own.slot().network();
-            NameClaim claim = own.claim();
-            if (claim == null) {
-                if (holders.isRunning(own)) {
-                    add(
-                            withheld,
-                            new Withheld(
-                                    own.container(),
-                                    map.own().name(),
-                                    holder(
-                                            holders.rivals(own, claims),
-                                            name,
-                                            network,
-                                            own.service(),
-                                            holders.standing(own))),
-                            name);
-                }
-                continue;
-            }
-            Contest.Entry entry = holders.entry(claim);
-            for (PublishedContainer other : table.withheld(name, it -> it.number() == network)) {
-                boolean isOnWorker = map.isOtherWorker(map.owner(other.address()));
-                if (!isLocal(other) && (isOnWorker || entry.competesWith(other.service()))) {
-                    add(
-                            withheld,
-                            new Withheld(
-                                    title(other),
-                                    nodeOf(other),
-                                    new HolderProblems.Holder(
-                                            List.of(map.own().name()),
-                                            holders.isRunning(own),
-                                            Obstacle.among(
-                                                    List.of(entry),
-                                                    Contest.Standing.ofOther(isOnWorker),
-                                                    other.service(),
-                                                    name))),
-                            name);
-                }
-            }
-            if (holders.isUndecidedBetweenProjects(own, claims)) {
-                add(undecided, own.container(), name);
-            }
-            if (holders.standing(own) == Contest.Standing.LOCAL) {
-                List<String> nodes =
-                        holders.rivals(own, claims).stream()
-                                .filter(it -> it.standing() != Contest.Standing.LOCAL)
-                                .map(it -> name(it.node()))
-                                .distinct()
-                                .sorted()
-                                .toList();
-                if (!nodes.isEmpty()) {
-                    add(unlisted, new Shared(own.container(), nodes, false), name);
-                }
-            }
-            List<String> older =
-                    claims.olderNodes(name, network, claim.scope()).stream()
-                            .map(this::name)
-                            .toList();
-            List<String> others =
-                    holders.rivals(own, claims).stream()
-                            .filter(it -> claim.isInherited() && it.claim().isInherited())
-                            .map(it -> name(it.node()))
-                            .toList();
-            if (!older.isEmpty() || !others.isEmpty()) {
-                add(
-                        shared,
-                        new Shared(
-                                own.container(),
-                                Stream.concat(others.stream(), older.stream())
-                                        .distinct()
-                                        .sorted()
-                                        .toList(),
-                                claim.isInherited()),
-                        name);
-            }
-        }
-        Map<Shared, Set<String>> hidden = new LinkedHashMap<>();
-        holders.hiddenHolders(claims)
-                .forEach(
-                        (own, nodes) ->
-                                add(
-                                        hidden,
-                                        new Shared(
-                                                own.container(),
-                                                nodes.stream()
-                                                        .map(this::name)
-                                                        .distinct()
-                                                        .sorted()
-                                                        .toList(),
-                                                false),
-                                        own.slot().name()));
+        List<OwnName> held = holders.names().stream().filter(OwnName::isHeld).toList();
         return Stream.of(
-                        conflicts(
-                                hidden,
-                                (it, names) ->
-                                        HolderProblems.hiddenByRemoved(
-                                                it.container, names, it.nodes)),
-                        conflicts(withheld, Withheld::describe),
-                        conflicts(
-                                unlisted,
-                                (it, names) ->
-                                        HolderProblems.sharedUnlisted(
-                                                it.container, names, it.nodes)),
-                        conflicts(
-                                undecided,
-                                (it, names) ->
-                                        HolderProblems.sharedByProjects(
-                                                it, map.own().name(), names)),
-                        conflicts(
-                                shared,
-                                (it, names) ->
-                                        it.isInherited
-                                                ? HolderProblems.shared(
-                                                        it.container,
-                                                        map.own().name(),
-                                                        names,
-                                                        it.nodes)
-                                                : HolderProblems.sharedWithOlderNode(
-                                                        it.container, names, it.nodes)))
+                        hiddenByRemoved(holders, claims),
+                        withheld(holders, claims),
+                        sharedUnlisted(held, holders, claims),
+                        sharedByProjects(held, holders, claims),
+                        sharedSinceUpgrade(held, holders, claims))
                 .flatMap(it -> it)
                 .toList();
+    }
+
+    private Stream<Conflict> hiddenByRemoved(NameHolders holders, ClusterClaims claims) {
+        Map<Shared, Set<String>> found = new LinkedHashMap<>();
+        holders.hiddenHolders(claims)
+                .forEach(
+                        (own, nodes) -> add(found, shared(own, nodes.stream()), own.slot().name()));
+        return conflicts(
+                found,
+                (it, names) -> HolderProblems.hiddenByRemoved(it.container, names, it.nodes));
+    }
+
+    /// The names that are withheld from a set on this node, or from another set because of a set on
+    /// this node.
+    private Stream<Conflict> withheld(NameHolders holders, ClusterClaims claims) {
+        Map<Withheld, Set<String>> found = new LinkedHashMap<>();
+        for (OwnName own : holders.names()) {
+            String name = own.slot().name();
+            NameClaim claim = own.claim();
+            if (claim != null) {
+                withheldElsewhere(own, holders.entry(claim), holders.isRunning(own))
+                        .forEach(it -> add(found, it, name));
+            } else if (holders.isRunning(own)) {
+                HolderProblems.Holder holder =
+                        holder(
+                                holders.rivals(own, claims),
+                                name,
+                                own.slot().network(),
+                                own.service(),
+                                holders.standing(own));
+                add(found, new Withheld(own.container(), map.own().name(), holder), name);
+            }
+        }
+        return conflicts(found, Withheld::describe);
+    }
+
+    private List<Withheld> withheldElsewhere(OwnName own, Contest.Entry entry, boolean isRunning) {
+        String name = own.slot().name();
+        List<Withheld> all = new ArrayList<>();
+        for (PublishedContainer other :
+                table.withheld(name, it -> it.number() == own.slot().network())) {
+            boolean isOnWorker = map.isOtherWorker(map.owner(other.address()));
+            if (!isLocal(other) && (isOnWorker || entry.competesWith(other.service()))) {
+                Obstacle obstacle =
+                        Obstacle.among(
+                                List.of(entry),
+                                Contest.Standing.ofOther(isOnWorker),
+                                other.service(),
+                                name);
+                var holder =
+                        new HolderProblems.Holder(List.of(map.own().name()), isRunning, obstacle);
+                all.add(new Withheld(title(other), nodeOf(other), holder));
+            }
+        }
+        return all;
+    }
+
+    private Stream<Conflict> sharedUnlisted(
+            List<OwnName> held, NameHolders holders, ClusterClaims claims) {
+        Map<Shared, Set<String>> found = new LinkedHashMap<>();
+        for (OwnName own : held) {
+            if (holders.standing(own) == Contest.Standing.LOCAL) {
+                Shared shared =
+                        shared(
+                                own,
+                                holders.rivals(own, claims).stream()
+                                        .filter(it -> it.standing() != Contest.Standing.LOCAL)
+                                        .map(Contest.Entry::node));
+                if (!shared.nodes.isEmpty()) {
+                    add(found, shared, own.slot().name());
+                }
+            }
+        }
+        return conflicts(
+                found, (it, names) -> HolderProblems.sharedUnlisted(it.container, names, it.nodes));
+    }
+
+    private Stream<Conflict> sharedByProjects(
+            List<OwnName> held, NameHolders holders, ClusterClaims claims) {
+        Map<String, Set<String>> found = new LinkedHashMap<>();
+        held.stream()
+                .filter(it -> holders.isUndecidedBetweenProjects(it, claims))
+                .forEach(it -> add(found, it.container(), it.slot().name()));
+        return conflicts(
+                found, (it, names) -> HolderProblems.sharedByProjects(it, map.own().name(), names));
+    }
+
+    /// The names that a set shares with a node on 0.3.0, or has shared since the upgrade.
+    private Stream<Conflict> sharedSinceUpgrade(
+            List<OwnName> held, NameHolders holders, ClusterClaims claims) {
+        Map<Shared, Set<String>> inherited = new LinkedHashMap<>();
+        Map<Shared, Set<String>> later = new LinkedHashMap<>();
+        for (OwnName own : held) {
+            NameClaim claim = Objects.requireNonNull(own.claim());
+            String name = own.slot().name();
+            Stream<NodeId> rivals =
+                    holders.rivals(own, claims).stream()
+                            .filter(it -> claim.isInherited() && it.claim().isInherited())
+                            .map(Contest.Entry::node);
+            List<NodeId> older = claims.olderNodes(name, own.slot().network(), claim.scope());
+            Shared shared = shared(own, Stream.concat(rivals, older.stream()));
+            if (!shared.nodes.isEmpty()) {
+                add(claim.isInherited() ? inherited : later, shared, name);
+            }
+        }
+        return Stream.concat(
+                conflicts(
+                        inherited,
+                        (it, names) ->
+                                HolderProblems.shared(
+                                        it.container, map.own().name(), names, it.nodes)),
+                conflicts(
+                        later,
+                        (it, names) ->
+                                HolderProblems.sharedWithOlderNode(it.container, names, it.nodes)));
+    }
+
+    private Shared shared(OwnName own, Stream<NodeId> nodes) {
+        return new Shared(own.container(), nodes.map(this::name).distinct().sorted().toList());
     }
 
     private static <K> Stream<Conflict> conflicts(
@@ -177,7 +179,7 @@ record NameConflicts(NameTable table, NetworkMap map) {
         }
     }
 
-    private record Shared(String container, List<String> nodes, boolean isInherited) {}
+    private record Shared(String container, List<String> nodes) {}
 
     private static <K> void add(Map<K, Set<String>> all, K conflict, String name) {
         all.computeIfAbsent(conflict, _ -> new TreeSet<>()).add(name);
@@ -283,15 +285,15 @@ record NameConflicts(NameTable table, NetworkMap map) {
             return Contest.Standing.ofOther(map.isOtherWorker(map.owner(container.address())));
         }
         WorkerLimits limits = map.own().content().limits();
-        if (limits == null) {
-            return Contest.Standing.ADMIN;
-        }
-        boolean followsListed =
-                name.equalsIgnoreCase(title(container))
-                        && limits.names().stream().map(NameEncoding::key).anyMatch(container::has);
-        return limits.names().contains(name) || followsListed
-                ? Contest.Standing.WORKER
-                : Contest.Standing.LOCAL;
+        return Contest.Standing.ofOwn(limits)
+                .apply(NameClaim.key(name))
+                .forPromotion(
+                        name.equalsIgnoreCase(title(container)),
+                        () ->
+                                limits != null
+                                        && limits.names().stream()
+                                                .map(NameEncoding::key)
+                                                .anyMatch(container::has));
     }
 
     private static String title(PublishedContainer container) {

@@ -12,7 +12,6 @@ import warren.agent.diagnostics.status.PeerSummary;
 import warren.agent.machine.kernel.ByteCounts;
 import warren.agent.membership.map.TestMaps;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.net.Endpoint;
@@ -63,7 +62,7 @@ class PathTrafficTest {
 
     private static List<PeerSummary> peer(SelectedPath path, long bytes) {
         NodeRecord record = TestNodes.node("b", 2).own();
-        Member member = TestMaps.member(record, MemberState.ALIVE);
+        Member member = TestMaps.alive(record);
         PeerState state =
                 new PeerState(
                         record.content().wireguardKey(),

@@ -145,7 +145,7 @@ public final class StatusSamples {
                         words.contains("replaced") ? OWN : null,
                         words.contains("others") ? remote : null);
         NodeRecord third = TestNodes.node("host-c", 77).own();
-        Member other = TestMaps.member(third, MemberState.ALIVE);
+        Member other = TestMaps.alive(third);
         Map<NodeId, Duration> clones = new HashMap<>();
         Map.of("own-clone", OWN, "peer-clone", PEER, "other-clone", third)
                 .forEach(

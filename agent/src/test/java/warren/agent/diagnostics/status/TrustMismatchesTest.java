@@ -11,7 +11,6 @@ import warren.agent.base.store.TestNodes;
 import warren.agent.membership.map.TestMaps;
 import warren.agent.membership.member.MembersView;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeRecord;
 import warren.control.Diagnosis;
@@ -44,10 +43,7 @@ class TrustMismatchesTest {
     }
 
     private static MembersView view(NodeRecord own, NodeRecord... others) {
-        List<Member> members =
-                Stream.of(others)
-                        .map(record -> TestMaps.member(record, MemberState.ALIVE))
-                        .toList();
+        List<Member> members = Stream.of(others).map(TestMaps::alive).toList();
         return new MembersView(own, members);
     }
 

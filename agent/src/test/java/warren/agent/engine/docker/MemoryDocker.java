@@ -22,6 +22,7 @@ import warren.agent.base.store.StateDirectory;
 import warren.agent.naming.discovery.OwnDescriptions;
 import warren.agent.reconcile.Attachments;
 import warren.control.Diagnosis;
+import warren.control.text.NameHash;
 import warren.net.IpAddress;
 
 /// A Docker daemon in memory with the network `warren`, and the agent's [DockerWatch] for that
@@ -34,6 +35,7 @@ public final class MemoryDocker implements AutoCloseable {
     }
 
     private static final class Instance {
+        final String id;
         final Map<String, String> labels;
         String networkMode = "warren";
         List<String> aliases = List.of();
@@ -47,7 +49,8 @@ public final class MemoryDocker implements AutoCloseable {
         String endpoint = "";
         String address = "";
 
-        Instance(Map<String, String> labels) {
+        Instance(String id, Map<String, String> labels) {
+            this.id = id;
             this.labels = labels;
         }
     }
@@ -55,7 +58,7 @@ public final class MemoryDocker implements AutoCloseable {
     private final Driver driver;
     private final FakeDocker api = new FakeDocker();
 
-    /// By name, which is also the ID.
+    /// By the name with which each was created.
     private final Map<String, Instance> containers = new HashMap<>();
 
     private final Queue<DockerEvent> events = new ArrayDeque<>();
@@ -64,6 +67,7 @@ public final class MemoryDocker implements AutoCloseable {
     private @Nullable Thread reader;
     private boolean inspectionsFail;
     private long endpoints;
+    private long created;
     private long nowNanos;
 
     public MemoryDocker(Driver driver) {
@@ -127,10 +131,10 @@ public final class MemoryDocker implements AutoCloseable {
     }
 
     public void create(String name, Map<String, String> labels, Map<String, String> options) {
-        Instance container = new Instance(labels);
+        Instance container = new Instance(NameHash.of(name + " " + ++created, 32), labels);
         container.options = options;
         containers.put(name, container);
-        events.add(new DockerEvent("create", name, "", ""));
+        events.add(new DockerEvent("create", containers.get(name).id, "", ""));
     }
 
     /// @param volume the name of a local volume; null for none
@@ -168,7 +172,7 @@ public final class MemoryDocker implements AutoCloseable {
     public void runSidecar(String name, String owner, Map<String, String> labels)
             throws IOException {
         create(name, labels, null);
-        containers.get(name).networkMode = "container:" + owner;
+        containers.get(name).networkMode = "container:" + containers.get(owner).id;
         start(name);
     }
 
@@ -178,25 +182,24 @@ public final class MemoryDocker implements AutoCloseable {
             join(name, container.options);
         }
         container.running = true;
-        events.add(new DockerEvent("start", name, "", ""));
+        events.add(new DockerEvent("start", containers.get(name).id, "", ""));
     }
 
     public void stop(String name) {
         containers.get(name).running = false;
-        events.add(new DockerEvent("die", name, "", ""));
+        events.add(new DockerEvent("die", containers.get(name).id, "", ""));
         leave(name);
     }
 
-    /// The old name stays the ID.
-    public void rename(String id, String name) {
-        containers.get(id).name = name;
-        events.add(new DockerEvent("rename", id, "", ""));
+    /// The other methods still take the first name.
+    public void rename(String first, String name) {
+        containers.get(first).name = name;
+        events.add(new DockerEvent("rename", containers.get(first).id, "", ""));
     }
 
     public void remove(String name) {
         stop(name);
-        containers.remove(name);
-        events.add(new DockerEvent("destroy", name, "", ""));
+        events.add(new DockerEvent("destroy", containers.remove(name).id, "", ""));
     }
 
     /// Removes a container as Docker does while the agent is stopped. Its link stays on the host.
@@ -249,7 +252,7 @@ public final class MemoryDocker implements AutoCloseable {
         }
         containers.get(name).endpoint = endpoint;
         containers.get(name).address = address;
-        events.add(new DockerEvent("connect", name, "net", ""));
+        events.add(new DockerEvent("connect", containers.get(name).id, "net", ""));
     }
 
     private void leave(String name) {
@@ -258,7 +261,7 @@ public final class MemoryDocker implements AutoCloseable {
             tryCall("NetworkDriver.Leave", Map.of("EndpointID", container.endpoint));
             delete(container.endpoint, container.address);
             container.endpoint = "";
-            events.add(new DockerEvent("disconnect", name, "net", ""));
+            events.add(new DockerEvent("disconnect", containers.get(name).id, "net", ""));
         }
     }
 
@@ -294,7 +297,7 @@ public final class MemoryDocker implements AutoCloseable {
         containers.forEach(
                 (name, container) ->
                         api.answers.put(
-                                "/containers/" + name + "/json",
+                                "/containers/" + container.id + "/json",
                                 inspectionsFail ? "" : inspection(name, container)));
         api.containers(containers.keySet().stream().map(this::listEntry).toArray(String[]::new));
     }
@@ -303,14 +306,13 @@ public final class MemoryDocker implements AutoCloseable {
     private String listEntry(String name) {
         Instance container = containers.get(name);
         ObjectNode tree =
-                withNetwork(name, container)
-                        .put("State", container.running ? "running" : "created");
+                withNetwork(container).put("State", container.running ? "running" : "created");
         return tree.toString();
     }
 
     private static String inspection(String name, Instance container) {
         ObjectNode tree =
-                withNetwork(name, container)
+                withNetwork(container)
                         .put("Name", "/" + Objects.requireNonNullElse(container.name, name));
         tree.putObject("State").put("Running", container.running);
         tree.putObject("HostConfig").put("NetworkMode", container.networkMode);
@@ -333,8 +335,8 @@ public final class MemoryDocker implements AutoCloseable {
         return tree.toString();
     }
 
-    private static ObjectNode withNetwork(String name, Instance container) {
-        ObjectNode tree = JSON.createObjectNode().put("Id", name);
+    private static ObjectNode withNetwork(Instance container) {
+        ObjectNode tree = JSON.createObjectNode().put("Id", container.id);
         if (container.options != null) {
             tree.withObject("/NetworkSettings/Networks/warren")
                     .put("NetworkID", "net")

@@ -25,7 +25,6 @@ import warren.cluster.address.AddressPlan;
 import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.OverlayNetwork;
@@ -255,7 +254,7 @@ class ContainersTest {
                         node.own().content().withClaims(List.of(claims)),
                         node.identity(),
                         TestNodes.CLUSTER);
-        return TestMaps.member(record, MemberState.ALIVE);
+        return TestMaps.alive(record);
     }
 
     private Containers restarted() throws IOException {

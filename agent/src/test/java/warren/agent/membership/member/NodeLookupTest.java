@@ -11,7 +11,6 @@ import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.TestNodes;
 import warren.agent.membership.map.TestMaps;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.control.RefusedException;
 
 class NodeLookupTest {
@@ -79,7 +78,7 @@ class NodeLookupTest {
 
     private static Member member(String name, int seed) {
         var record = TestNodes.node(name, seed).own();
-        return TestMaps.member(record, MemberState.ALIVE);
+        return TestMaps.alive(record);
     }
 
     private static Member find(String wanted, MembersView view) throws RefusedException {

@@ -33,7 +33,6 @@ import warren.agent.membership.member.MembersView;
 import warren.cluster.node.FastCurves;
 import warren.cluster.node.Identity;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -129,10 +128,7 @@ class KeyRotationSimulationTest {
         }
 
         void learn(NodeRecord record) {
-            members.put(
-                    record.id(),
-                    shared.computeIfAbsent(
-                            record, _ -> TestMaps.member(record, MemberState.ALIVE)));
+            members.put(record.id(), shared.computeIfAbsent(record, _ -> TestMaps.alive(record)));
             changed = true;
         }
 

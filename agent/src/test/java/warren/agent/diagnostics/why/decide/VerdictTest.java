@@ -38,7 +38,6 @@ import warren.agent.machine.container.Ports;
 import warren.agent.machine.container.Readiness;
 import warren.agent.membership.map.TestMaps;
 import warren.cluster.node.Member;
-import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeRecord;
 import warren.control.Attempt;
 import warren.control.CheckLine;
@@ -90,7 +89,7 @@ class VerdictTest {
     private static Explanation explain(
             PathSide own, PathSide remote, String kind, boolean large, boolean answers) {
         NodeRecord record = TestNodes.node("b", 2).own();
-        Member b = TestMaps.member(record, MemberState.ALIVE);
+        Member b = TestMaps.alive(record);
         PeerEvidence peer =
                 new PeerEvidence(
                         new SilentPeer(b, Instant.EPOCH),
